@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class CallAttempts {
     private final long place;
     private final boolean isOnce;
+    private final boolean follows;
     private long deadlineNanos;
     private final CompletableFuture<Applied> answer;
     private Call call;
@@ -30,18 +31,30 @@ final class CallAttempts {
     /**
      * @param place its position among the calls of a lane
      * @param isOnce whether the node numbers this command, so that it is applied once
+     * @param follows whether it must reach the leader after the call before it
      * @param answer the future of the application
      */
-    CallAttempts(long place, Call call, boolean isOnce, long deadlineNanos, CompletableFuture<Applied> answer) {
+    CallAttempts(
+            long place,
+            Call call,
+            boolean isOnce,
+            boolean follows,
+            long deadlineNanos,
+            CompletableFuture<Applied> answer) {
         this.place = place;
         this.call = call;
         this.isOnce = isOnce;
+        this.follows = follows;
         this.deadlineNanos = deadlineNanos;
         this.answer = answer;
     }
 
     long place() {
         return place;
+    }
+
+    boolean follows() {
+        return follows;
     }
 
     long deadlineNanos() {

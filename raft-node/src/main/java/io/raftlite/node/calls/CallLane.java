@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While this node leads and nothing waits, a call is made at once. Otherwise calls wait in order: for a leader, for
  * a session to number them, or for the previous request to another node. A call that is retried returns to its
  * position. So an ordered lane, which has one request in flight, keeps the order of its calls as long as the leader
- * stays. Thread-safe.
+ * stays. Every lane keeps the order of calls that were made together. Thread-safe.
  */
 final class CallLane implements AutoCloseable {
     static final int MAX_WAITING = 4_096;
@@ -41,14 +41,17 @@ final class CallLane implements AutoCloseable {
      *
      * @param maxUnderWay the maximum number of requests to another node at a time
      * @param maxCalls the maximum number of calls in a request
+     * @param room how many times the usual number and size of calls may wait
      * @param isAnywhere whether any node that knows a leader can answer
      */
-    record Kind(int maxUnderWay, int maxCalls, boolean isAnywhere) {
-        static final Kind ORDERED = new Kind(1, CallReader.MAX_CALLS, false);
+    record Kind(int maxUnderWay, int maxCalls, int room, boolean isAnywhere) {
+        static final Kind ORDERED = new Kind(1, CallReader.MAX_CALLS, 1, false);
+        /** For the commands of many clients. With one request at a time, each would wait for the answers of others. */
+        static final Kind SHARED = new Kind(4, CallReader.MAX_CALLS, 4, false);
         /** For calls that may take long: each has its own request and delays no other. */
-        static final Kind ALONE = new Kind(16, 1, false);
+        static final Kind ALONE = new Kind(16, 1, 1, false);
 
-        static final Kind READS = new Kind(0, 0, true);
+        static final Kind READS = new Kind(0, 0, 1, true);
 
         private boolean isHere(Status status) {
             return isAnywhere ? !status.leader().isNone() : status.isLeader();
@@ -110,7 +113,7 @@ final class CallLane implements AutoCloseable {
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
-            attempts = open(call, isOnce, new NodeFuture<>(answering));
+            attempts = open(call, isOnce, false, new NodeFuture<>(answering));
             isDirect = waiting.isEmpty() && !isHandingOut && kind.isHere(site.status()) && isReady(attempts);
             if (!isDirect) {
                 enqueue(attempts);
@@ -129,11 +132,12 @@ final class CallLane implements AutoCloseable {
     void call(List<Ask> together) {
         List<Runnable> refused = new ArrayList<>();
         synchronized (this) {
+            long before = last;
             for (Ask one : together) {
                 refusal(one.call())
                         .ifPresentOrElse(
                                 refusal -> refused.add(() -> one.answer().completeExceptionally(refusal)),
-                                () -> enqueue(open(one.call(), false, one.answer())));
+                                () -> enqueue(open(one.call(), false, last > before, one.answer())));
             }
         }
         refused.forEach(Runnable::run);
@@ -145,7 +149,7 @@ final class CallLane implements AutoCloseable {
     void goOn(Ask ask, NodeId leader, Throwable failure) {
         CallAttempts attempts;
         synchronized (this) {
-            attempts = refusal(ask.call()).isPresent() ? null : open(ask.call(), false, ask.answer());
+            attempts = refusal(ask.call()).isPresent() ? null : open(ask.call(), false, true, ask.answer());
         }
         if (attempts == null) {
             answering.tell(ask.answer(), null, failure);
@@ -156,8 +160,9 @@ final class CallLane implements AutoCloseable {
         }
     }
 
-    private CallAttempts open(Call call, boolean isOnce, CompletableFuture<Applied> answer) {
-        CallAttempts attempts = new CallAttempts(++last, call, isOnce, site.nanoTime() + patience.nanos(), answer);
+    private CallAttempts open(Call call, boolean isOnce, boolean follows, CompletableFuture<Applied> answer) {
+        CallAttempts attempts =
+                new CallAttempts(++last, call, isOnce, follows, site.nanoTime() + patience.nanos(), answer);
         open.add(attempts);
         openBytes += call.sizeBytes();
         return attempts;
@@ -174,7 +179,9 @@ final class CallLane implements AutoCloseable {
     }
 
     private boolean hasRoom(Call call) {
-        return open.isEmpty() || (waiting.size() < MAX_WAITING && openBytes + call.sizeBytes() <= MAX_OPEN_BYTES);
+        return open.isEmpty()
+                || (waiting.size() < kind.room * MAX_WAITING
+                        && openBytes + call.sizeBytes() <= kind.room * MAX_OPEN_BYTES);
     }
 
     private void enqueue(CallAttempts attempts) {
@@ -234,7 +241,9 @@ final class CallLane implements AutoCloseable {
             return avoided == null ? () -> awaitAnother(leader, patience.limit()) : () -> awaitAnother(avoided, PAUSE);
         }
         boolean isHere = kind.isHere(status);
-        if (!isHere && underWay >= kind.maxUnderWay) {
+        // A request in flight may have the call that the first one follows.
+        int maxUnderWay = waiting.firstEntry().getValue().follows() ? 1 : kind.maxUnderWay;
+        if (!isHere && underWay >= maxUnderWay) {
             return null;
         }
         List<CallAttempts> batch = take(isHere ? CallReader.MAX_CALLS : kind.maxCalls);

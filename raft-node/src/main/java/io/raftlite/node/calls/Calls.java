@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
  * Makes calls to the cluster, for programs or for HTTP requests. Each call finds the leader, and is retried as long as
  * that cannot apply it twice. Thread-safe; nothing blocks.
  *
- * <p>The commands of one thread use one lane, so they are applied in the order in which it submitted them, as long as
- * the leader stays.
+ * <p>The commands of one thread of a program use one lane, so they are applied in the order in which it submitted them, as
+ * long as the leader stays. HTTP requests share one lane, and only the commands of one request have an order.
  */
 public final class Calls implements AutoCloseable {
     /** The maximum size of a command of users. */
@@ -46,7 +46,7 @@ public final class Calls implements AutoCloseable {
     private final CallLane reads;
     private final SessionOwners owners = new SessionOwners(this::owner);
 
-    private Calls(CallSite site, Patience patience, Answering answering, long keyOwner) {
+    private Calls(CallSite site, CallLane.Kind kind, Patience patience, Answering answering, long keyOwner) {
         this.site = site;
         this.keyOwner = keyOwner;
         this.isHereOnly = patience.limit().isZero();
@@ -55,9 +55,9 @@ public final class Calls implements AutoCloseable {
                 new CallLane(CallLane.Kind.ALONE, site, patience, new Answering(Runnable::run), Calls::noSession);
         others = new CallLane(CallLane.Kind.ALONE, site, patience, answering, Calls::noSession);
         reads = new CallLane(CallLane.Kind.READS, site, patience, answering, Calls::noSession);
-        commands = IntStream.range(0, LANES)
+        commands = IntStream.range(0, kind.equals(CallLane.Kind.ORDERED) ? LANES : 1)
                 .mapToObj(lane -> new CallLane(
-                        CallLane.Kind.ORDERED,
+                        kind,
                         site,
                         patience,
                         answering,
@@ -72,7 +72,7 @@ public final class Calls implements AutoCloseable {
      * @param answering completes the futures of the program
      */
     public static Calls ofProgram(CallSite site, Duration limit, Answering answering) {
-        return new Calls(site, new Patience(limit, true), answering, SessionOwners.ANYBODY);
+        return new Calls(site, CallLane.Kind.ORDERED, new Patience(limit, true), answering, SessionOwners.ANYBODY);
     }
 
     /**
@@ -80,7 +80,7 @@ public final class Calls implements AutoCloseable {
      * it would get the answer to a command of the program.
      */
     public static Calls ofProgramAmongClients(CallSite site, Duration limit, Answering answering) {
-        return new Calls(site, new Patience(limit, true), answering, SessionOwners.PROGRAM);
+        return new Calls(site, CallLane.Kind.ORDERED, new Patience(limit, true), answering, SessionOwners.PROGRAM);
     }
 
     /**
@@ -89,7 +89,12 @@ public final class Calls implements AutoCloseable {
      * @param limit how long a call may look for a leader
      */
     public static Calls ofRequests(CallSite site, Duration limit) {
-        return new Calls(site, new Patience(limit, false), new Answering(Runnable::run), SessionOwners.ANYBODY);
+        return new Calls(
+                site,
+                CallLane.Kind.SHARED,
+                new Patience(limit, false),
+                new Answering(Runnable::run),
+                SessionOwners.ANYBODY);
     }
 
     private static CompletableFuture<Applied> noSession() {
@@ -117,7 +122,7 @@ public final class Calls implements AutoCloseable {
     }
 
     private CallLane lane() {
-        return commands[(int) (Thread.currentThread().getId() % LANES)];
+        return commands[(int) (Thread.currentThread().getId() % commands.length)];
     }
 
     /** Submits a command that is applied once. */

@@ -4,6 +4,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.Members;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.calls.Ask;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
@@ -148,16 +149,19 @@ final class StoreWrites {
     }
 
     /**
-     * Submits commands, each of which may be repeated.
+     * Submits commands in this order, each of which may be repeated.
      *
      * @param answer gets the result of the last one, after all are done
      */
     CompletableFuture<Answer> writeAll(
             ApiRequest request, List<ByteBuffer> commands, Function<Applied, Answer> answer) {
         return gateway.write(request, () -> {
-            List<CompletableFuture<Applied>> all = commands.stream()
-                    .map(command -> node.calls().ask("", command, new Origin.Anonymous()))
+            List<Ask> together = commands.stream()
+                    .map(command -> Ask.command(command, new Origin.Anonymous(), new CompletableFuture<>()))
                     .toList();
+            node.calls().ask(together);
+            List<CompletableFuture<Applied>> all =
+                    together.stream().map(Ask::answer).toList();
             return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
                     .thenCompose(done -> all.get(all.size() - 1))
                     .thenApply(answer);

@@ -496,6 +496,31 @@ class CallsTest {
     }
 
     @Test
+    void requests_wait_for_each_other_only_when_four_are_under_way() {
+        site.lead(B);
+        Stream.of("a", "b", "c", "d", "e", "f").forEach(command -> ask(new Origin.Anonymous(), command));
+
+        List<Asked> underWay = Stream.generate(site::next).limit(4).toList();
+        assertThat(underWay).flatMap(Asked::texts).containsExactly("a", "b", "c", "d");
+        assertThat(site.isQuiet()).isTrue();
+        underWay.get(2).answer(9);
+        assertThat(site.next().texts()).containsExactly("e", "f");
+    }
+
+    @Test
+    void commands_that_came_together_and_need_two_requests_do_not_overtake_each_other() {
+        site.lead(B);
+        String large = "v".repeat(600_000);
+        ask(new Origin.Anonymous(), "x" + large, "y" + large);
+
+        Asked first = site.next();
+        assertThat(first.texts()).containsExactly("x" + large);
+        assertThat(site.isQuiet()).isTrue();
+        first.answer(9);
+        assertThat(site.next().texts()).containsExactly("y" + large);
+    }
+
+    @Test
     void what_a_deposed_leader_has_not_done_is_done_by_its_successor_in_the_same_order() {
         site.lead(SELF);
         List<CompletableFuture<Applied>> answers = ask(new Origin.Anonymous(), "x", "y", "z");
