@@ -225,18 +225,19 @@ public final class Entry {
      * @throws java.nio.BufferOverflowException if there is not enough room
      */
     public static void encodeAll(List<Entry> entries, ByteBuffer out) {
-        int next = 0;
-        while (next < entries.size()) {
-            Entry first = entries.get(next);
-            int end = first.end();
-            next++;
-            // Neighbours in an array are copied together.
-            while (next < entries.size() && entries.get(next).isBehind(first.bytes, end)) {
-                end = entries.get(next).end();
-                next++;
+        // Neighbours in an array are copied together.
+        byte[] array = {};
+        int start = 0;
+        int end = 0;
+        for (Entry entry : entries) {
+            if (!entry.isBehind(array, end)) {
+                out.put(array, start, end - start);
+                array = entry.bytes;
+                start = entry.start;
             }
-            out.put(first.bytes, first.start, end - first.start);
+            end = entry.end();
         }
+        out.put(array, start, end - start);
     }
 
     private boolean isBehind(byte[] array, int end) {

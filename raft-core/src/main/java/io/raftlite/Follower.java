@@ -158,10 +158,13 @@ final class Follower extends Role {
      * They take longer than the random pause then, and most would end in a split vote.
      */
     private long courtesyNanos(NodeId lost) {
+        if (!server.config().sleeps()) {
+            return 0;
+        }
         List<NodeId> left = server.configuration().voters().stream()
                 .filter(voter -> !voter.equals(lost))
                 .toList();
-        if (!server.config().sleeps() || left.isEmpty()) {
+        if (left.isEmpty()) {
             return 0;
         }
         // By the id of the cluster, so that each node is first in some.

@@ -227,15 +227,15 @@ final class RaftLog {
     List<Entry> entries(long first, long last, long maxBytes) {
         Checks.check(first >= firstCached && last <= lastIndex, "entries are taken from memory", first);
         Checks.check(first <= last, "at least one entry is taken", first);
-        Entry entry = cached(first);
+        int count = Math.toIntExact(last - first + 1);
         // A guess: most entries of a message have similar sizes.
-        List<Entry> entries = new ArrayList<>((int) Math.min(last - first, maxBytes / entry.sizeBytes()) + 1);
-        entries.add(entry);
-        long bytes = entry.sizeBytes();
-        for (long index = first + 1; index <= last; index++) {
-            entry = cached(index);
+        List<Entry> entries =
+                new ArrayList<>((int) Math.min(count, maxBytes / cached(first).sizeBytes() + 1));
+        long bytes = 0;
+        for (int i = 0; i < count; i++) {
+            Entry entry = cached(first + i);
             bytes += entry.sizeBytes();
-            if (bytes > maxBytes) {
+            if (bytes > maxBytes && i > 0) {
                 break;
             }
             entries.add(entry);

@@ -67,7 +67,7 @@ public record Ready(
             long truncateFrom,
             List<Entry> entries) {
         public Persist {
-            entries = List.copyOf(entries);
+            entries = Entries.copyOf(entries);
         }
 
         /** A record without a snapshot. */
@@ -84,7 +84,7 @@ public record Ready(
      */
     public record Apply(long first, long last, List<Entry> entries) {
         public Apply {
-            entries = List.copyOf(entries);
+            entries = Entries.copyOf(entries);
         }
     }
 

@@ -1,0 +1,38 @@
+package io.raftlite;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * An immutable list of entries, of one class for every size. {@link List#copyOf} has another class for one or two elements.
+ * So when a load of many clients ended, the JVM dropped its compiled code for the whole way of an entry, and compiled it again.
+ */
+final class Entries extends AbstractList<Entry> {
+    private final Object[] entries;
+
+    private Entries(Object[] entries) {
+        this.entries = entries;
+    }
+
+    static List<Entry> copyOf(List<Entry> entries) {
+        if (entries instanceof Entries) {
+            return entries;
+        }
+        Object[] copy = entries.toArray();
+        for (Object entry : copy) {
+            Objects.requireNonNull(entry, "entry");
+        }
+        return new Entries(copy);
+    }
+
+    @Override
+    public Entry get(int index) {
+        return (Entry) entries[index];
+    }
+
+    @Override
+    public int size() {
+        return entries.length;
+    }
+}
