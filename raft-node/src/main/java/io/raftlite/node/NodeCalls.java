@@ -10,7 +10,7 @@ import io.raftlite.http.CallHandler;
 import io.raftlite.http.Callee;
 import io.raftlite.http.LeaderCalls;
 import io.raftlite.http.PeerCalls;
-import io.raftlite.node.api.BatchMemory;
+import io.raftlite.node.api.BatchAnswers;
 import io.raftlite.node.backup.RestoreCommand;
 import io.raftlite.node.calls.Ask;
 import io.raftlite.node.calls.Call;
@@ -70,7 +70,7 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
     public CompletableFuture<ByteBuffer> take(NodeId from, ByteBuffer body, ByteBudget.Share room) {
         List<Call> calls = CallReader.calls(body);
         Status status = node.status();
-        BatchMemory answered = new BatchMemory(room);
+        BatchAnswers answered = new BatchAnswers(room);
         List<CompletableFuture<Applied>> told = new ArrayList<>(calls.size());
         List<Ask> commands = new ArrayList<>(calls.size());
         for (Call call : calls) {
@@ -88,8 +88,7 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
         if (!commands.isEmpty()) {
             carryOut(commands);
         }
-        return CompletableFuture.allOf(told.toArray(CompletableFuture[]::new))
-                .handle((done, failure) -> CallWriter.answers(told));
+        return answered.all().thenApply(done -> CallWriter.answers(told));
     }
 
     /** There is no memory for the answer. If the command is sent again, with fewer others, it gets its answer. */

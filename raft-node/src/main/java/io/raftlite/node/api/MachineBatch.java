@@ -70,8 +70,8 @@ final class MachineBatch {
     }
 
     private CompletableFuture<Answer> carryOut(List<CommandFrames.Framed> commands, Sender sender) {
-        BatchMemory answerRoom =
-                new BatchMemory(room.answers().open(sender.rights().client()));
+        BatchAnswers answerRoom =
+                new BatchAnswers(room.answers().open(sender.rights().client()));
         List<CompletableFuture<Applied>> answers = new ArrayList<>(commands.size());
         List<Ask> together = new ArrayList<>(commands.size());
         for (CommandFrames.Framed command : commands) {
@@ -96,21 +96,20 @@ final class MachineBatch {
 
     private CompletableFuture<Answer> ask(
             List<CommandFrames.Framed> queries, Function<ByteBuffer, CompletableFuture<Applied>> ask) {
-        BatchMemory answerRoom = new BatchMemory(room.answers().open());
+        BatchAnswers answerRoom = new BatchAnswers(room.answers().open());
         return answered(
                 answerRoom,
                 queries.stream()
-                        .map(query -> answerRoom.relay(ask.apply(query.command()), BatchMemory.ASK_AGAIN))
+                        .map(query -> answerRoom.relay(ask.apply(query.command()), BatchAnswers.ASK_AGAIN))
                         .toList());
     }
 
-    private CompletableFuture<Answer> answered(BatchMemory answerRoom, List<CompletableFuture<Applied>> answers) {
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .handle((done, anyFailure) -> {
-                    try (answerRoom) {
-                        return answer(answers);
-                    }
-                });
+    private CompletableFuture<Answer> answered(BatchAnswers answerRoom, List<CompletableFuture<Applied>> answers) {
+        return answerRoom.all().thenApply(done -> {
+            try (answerRoom) {
+                return answer(answers);
+            }
+        });
     }
 
     private Answer answer(List<CompletableFuture<Applied>> answers) {

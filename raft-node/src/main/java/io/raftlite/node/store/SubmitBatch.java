@@ -1,7 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.api.BatchMemory;
+import io.raftlite.node.api.BatchAnswers;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.Members;
 import io.raftlite.node.calls.Ask;
@@ -137,13 +137,18 @@ final class SubmitBatch {
     private CompletableFuture<Answer> carryOut(
             List<Item> items, Consistency consistency, BatchForm form, Sender sender) {
         Set<ByteBuffer> logged = queriesAmongWrites(items);
-        BatchMemory answerRoom =
-                new BatchMemory(room.answers().open(sender.rights().client()));
+        BatchAnswers answerRoom =
+                new BatchAnswers(room.answers().open(sender.rights().client()));
         List<CompletableFuture<Applied>> answers = new ArrayList<>(items.size());
         List<Ask> together = new ArrayList<>(items.size());
         for (Item item : items) {
+            if (item.refusal != null) {
+                // It has its answer.
+                answers.add(new CompletableFuture<>());
+                continue;
+            }
             CompletableFuture<Applied> answer =
-                    answerRoom.answer(item.query != null ? BatchMemory.ASK_AGAIN : StoreWrites::withoutText);
+                    answerRoom.answer(item.query != null ? BatchAnswers.ASK_AGAIN : StoreWrites::withoutText);
             answers.add(item.origin == null ? answer : writes.logged(sender, item.text, answer));
             if (item.origin != null) {
                 together.add(Ask.command(item.text, item.origin, answer));
@@ -154,11 +159,7 @@ final class SubmitBatch {
             }
         }
         node.served().calls().ask(sender.rights().client(), together);
-        CompletableFuture<?>[] open = new CompletableFuture<?>[items.size()];
-        for (int i = 0; i < open.length; i++) {
-            open[i] = items.get(i).refusal == null ? answers.get(i) : CompletableFuture.completedFuture(null);
-        }
-        return CompletableFuture.allOf(open).handle((done, unused) -> {
+        return answerRoom.all().thenApply(done -> {
             try (answerRoom) {
                 return answer(items, answers, form);
             }
@@ -179,8 +180,8 @@ final class SubmitBatch {
             problem =
                     Problem.answer(answer.handle((applied, failure) -> failure).join(), members);
         }
-        if (problem == null && item.query != null && out.size() > BatchMemory.MAX_ANSWER_BYTES) {
-            problem = Problem.OVERLOADED.answer(BatchMemory.TOO_LARGE, members);
+        if (problem == null && item.query != null && out.size() > BatchAnswers.MAX_ANSWER_BYTES) {
+            problem = Problem.OVERLOADED.answer(BatchAnswers.TOO_LARGE, members);
         }
         if (problem == null) {
             Applied applied = answer.join();

@@ -225,7 +225,7 @@ class MachineRoutesTest {
             frame(
                     out,
                     ByteBuffer.allocate(Integer.BYTES)
-                            .putInt(BatchMemory.MAX_ANSWER_BYTES / 4)
+                            .putInt(BatchAnswers.MAX_ANSWER_BYTES / 4)
                             .array());
         }
 

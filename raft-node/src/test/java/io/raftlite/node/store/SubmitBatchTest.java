@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.raftlite.node.api.BatchMemory;
+import io.raftlite.node.api.BatchAnswers;
 import io.raftlite.node.api.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse;
@@ -128,7 +128,7 @@ class SubmitBatchTest {
 
         List<JsonObject> answers = lines(queries);
 
-        int answered = BatchMemory.MAX_ANSWER_BYTES / size;
+        int answered = BatchAnswers.MAX_ANSWER_BYTES / size;
         assertThat(answers.subList(0, answered))
                 .allSatisfy(
                         answer -> assertThat(answer.get("result").getAsString()).hasSize(size));

@@ -4,13 +4,14 @@ import io.raftlite.RaftException;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.replica.Applied;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /**
- * Limits the memory that the answers to one batch use until all have arrived. Large answers beyond the limit are
- * dropped as they arrive.
+ * Waits for the answers to one batch, and limits the memory that they use until all have arrived. Large answers beyond the
+ * limit are dropped as they arrive.
  */
-public final class BatchMemory implements AutoCloseable {
+public final class BatchAnswers implements AutoCloseable {
     /**
      * When the answer has reached this size, later queries are refused: the size of a value is not known in advance.
      */
@@ -27,9 +28,13 @@ public final class BatchMemory implements AutoCloseable {
     private static final int SHORT_BYTES = 64;
 
     private final ByteBudget.Share share;
+    /** The answers that have not arrived, and one more until {@link #all} is called. */
+    private final AtomicInteger missing = new AtomicInteger(1);
+
+    private final CompletableFuture<Void> all = new CompletableFuture<>();
     private long bytes;
 
-    public BatchMemory(ByteBudget.Share share) {
+    public BatchAnswers(ByteBudget.Share share) {
         this.share = share;
     }
 
@@ -39,20 +44,39 @@ public final class BatchMemory implements AutoCloseable {
      * @param crowded returns a replacement for an answer without memory, or throws a {@link RaftException}
      */
     public CompletableFuture<Applied> answer(UnaryOperator<Applied> crowded) {
+        missing.incrementAndGet();
         return new CompletableFuture<>() {
             @Override
             public boolean complete(Applied applied) {
                 int size = applied.result().remaining();
                 if (size <= SHORT_BYTES || take(size)) {
-                    return super.complete(applied);
+                    return counted(super.complete(applied));
                 }
                 try {
-                    return super.complete(crowded.apply(applied));
+                    return counted(super.complete(crowded.apply(applied)));
                 } catch (RaftException refusal) {
                     return completeExceptionally(refusal);
                 }
             }
+
+            @Override
+            public boolean completeExceptionally(Throwable failure) {
+                return counted(super.completeExceptionally(failure));
+            }
         };
+    }
+
+    private boolean counted(boolean isNew) {
+        if (isNew && missing.decrementAndGet() == 0) {
+            all.complete(null);
+        }
+        return isNew;
+    }
+
+    /** Completes when every answer has arrived or failed. Call it once, after the last {@link #answer}. */
+    public CompletableFuture<Void> all() {
+        counted(true);
+        return all;
     }
 
     /** Returns a future that holds the answer of {@code begun}, with the limit of {@link #answer}. */
