@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands to nodes in batches. A command is sent at once if no request to its node is under way. Later commands
- * wait for that answer, and are then sent together.
+ * wait for that answer, and are then sent together. The groups of a busy node also wait for their {@link Turns}.
  *
  * <p>Each command gets its own answer. The thread that delivers the answers of a batch also sends the next one, which
  * avoids waking another thread.
@@ -59,21 +59,30 @@ final class BatchCaller {
     }
 
     /**
-     * The commands for one destination; guarded by itself. A thread is sending some of them if {@code isCarried} is
-     * set.
+     * The commands for one destination; guarded by itself. If {@code isCarried} is set, a thread is sending some of
+     * them, or they wait for their turn.
      */
     private static final class Gathering {
+        private final Way way;
+        private final Turns turns;
+        private final Turns.Pace pace = new Turns.Pace();
         private final ArrayDeque<Call> waiting = new ArrayDeque<>();
         private boolean isCarried;
         private boolean isTimed;
+
+        private Gathering(Way way, Turns turns) {
+            this.way = way;
+            this.turns = turns;
+        }
     }
 
     private final HttpCaller caller;
     private final Map<Way, Gathering> gatherings = new HashMap<>();
-    private final AnswerDelivery delivery = new AnswerDelivery();
+    private final AnswerDelivery delivery;
 
     BatchCaller(HttpCaller caller) {
         this.caller = caller;
+        this.delivery = caller.delivery();
     }
 
     boolean isClosed() {
@@ -102,12 +111,11 @@ final class BatchCaller {
             callAlone(node, call);
             return;
         }
-        Way way = Way.of(node, call);
-        Gathering gathering = gathering(way);
+        Gathering gathering = gathering(Way.of(node, call));
         boolean waits;
         boolean isTimed;
         synchronized (gathering) {
-            waits = gathering.isCarried;
+            waits = gathering.isCarried || !beginsTurn(gathering);
             gathering.isCarried = true;
             if (waits) {
                 gathering.waiting.add(call);
@@ -115,7 +123,7 @@ final class BatchCaller {
             isTimed = gathering.isTimed;
         }
         if (!waits) {
-            caller.execute(() -> carry(way, gathering, List.of(call)));
+            caller.execute(() -> carry(gathering, List.of(call)));
         } else if (!isTimed) {
             setTimer(gathering);
         }
@@ -127,7 +135,7 @@ final class BatchCaller {
 
     private Gathering gathering(Way way) {
         synchronized (gatherings) {
-            return gatherings.computeIfAbsent(way, unused -> new Gathering());
+            return gatherings.computeIfAbsent(way, unused -> new Gathering(way, caller.turns(way.node)));
         }
     }
 
@@ -135,16 +143,33 @@ final class BatchCaller {
      * Sends commands, then the waiting ones, until none is left. The next batch consists of the commands that arrived
      * meanwhile.
      */
-    private void carry(Way way, Gathering gathering, List<Call> first) {
+    private void carry(Gathering gathering, List<Call> first) {
         List<Call> batch = first;
         boolean goesOn = true;
         while (goesOn && !batch.isEmpty()) {
-            goesOn = send(way, batch, () -> carry(way, gathering, next(gathering)));
+            goesOn = send(gathering, batch, () -> carry(gathering, next(gathering)));
             batch = goesOn ? next(gathering) : List.of();
         }
     }
 
-    private static List<Call> next(Gathering gathering) {
+    /** Returns whether a batch may be sent now; if not, another thread sends it later. */
+    private boolean beginsTurn(Gathering gathering) {
+        return gathering.turns.begin(() -> caller.execute(() -> carry(gathering, take(gathering))));
+    }
+
+    /** Returns the next batch; an empty one if nothing waits, or if it is not its turn. */
+    private List<Call> next(Gathering gathering) {
+        synchronized (gathering) {
+            gathering.isCarried = !gathering.waiting.isEmpty();
+            if (!gathering.isCarried || !beginsTurn(gathering)) {
+                return List.of();
+            }
+        }
+        return take(gathering);
+    }
+
+    /** Takes the batch for a turn that has begun. */
+    private static List<Call> take(Gathering gathering) {
         List<Call> batch = new ArrayList<>();
         List<Call> late;
         synchronized (gathering) {
@@ -165,6 +190,9 @@ final class BatchCaller {
                 batch.add(gathering.waiting.remove());
             }
             gathering.isCarried = !batch.isEmpty();
+        }
+        if (batch.isEmpty()) {
+            gathering.turns.fail();
         }
         if (!late.isEmpty()) {
             giveUp(late);
@@ -219,14 +247,19 @@ final class BatchCaller {
      * @param next sends the next batch
      * @return whether this thread must send the next batch; if a callback blocked for long, another thread does
      */
-    private boolean send(Way way, List<Call> batch, Runnable next) {
+    private boolean send(Gathering gathering, List<Call> batch, Runnable next) {
+        long begunNanos = System.nanoTime();
         List<HttpAnswer> answers;
         try {
-            answers = ask(way, batch);
+            answers = ask(gathering.way, batch);
         } catch (Throwable reason) {
+            gathering.turns.fail();
             // Each command must fail with any error, and the next batch must be sent.
             return delivery.handOut(batch.size(), i -> batch.get(i).reply.take(null, reason), next);
         }
+        // Reads and refusals need no disk, so their times say nothing about those of writes.
+        boolean isWritten = batch.get(0).request.isWrite() && answers.get(0).isSuccess();
+        gathering.turns.end(isWritten && gathering.pace.isLate(System.nanoTime() - begunNanos, batch.size()));
         return delivery.handOut(batch.size(), i -> batch.get(i).reply.take(answers.get(i), null), next);
     }
 

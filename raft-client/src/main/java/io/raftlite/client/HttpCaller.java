@@ -106,6 +106,10 @@ final class HttpCaller implements AutoCloseable {
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
 
+    private final AnswerDelivery delivery;
+    /** By host and port. */
+    private final Map<String, Turns> turns;
+
     private final Map<URI, String> authorizations;
     private final ClientSecurity security;
 
@@ -124,10 +128,14 @@ final class HttpCaller implements AutoCloseable {
         this.authorizations = endpoints.authorizations();
         this.threads = owner.threads;
         this.client = owner.client;
+        this.delivery = owner.delivery;
+        this.turns = owner.turns;
     }
 
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
         this.owner = null;
+        this.delivery = new AnswerDelivery();
+        this.turns = new ConcurrentHashMap<>();
         this.security = security;
         this.timeout = timeout;
         this.authorizations = endpoints.authorizations();
@@ -289,6 +297,16 @@ final class HttpCaller implements AutoCloseable {
     /** Runs a task on a thread of this caller after a pause. */
     void later(long pauseNanos, Runnable task) {
         Timer.after(pauseNanos, () -> execute(task));
+    }
+
+    /** Returns what delivers the answers of all groups. */
+    AnswerDelivery delivery() {
+        return delivery;
+    }
+
+    /** Returns the turns that all groups of a node share. */
+    Turns turns(URI node) {
+        return turns.computeIfAbsent(node.getRawAuthority(), unused -> new Turns(this::later));
     }
 
     /** Prepares a GET whose answer may go on for hours; the time limit is for each read. */
