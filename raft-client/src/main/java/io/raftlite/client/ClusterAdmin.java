@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Manages a cluster: its members, its leader, its health and its backups.
@@ -40,6 +41,7 @@ public final class ClusterAdmin {
     private static final String SNAPSHOT = "/api/v1/snapshot";
 
     private final AdminCalls calls;
+    private final Function<String, RaftClient> groups;
     private final boolean isForced;
     private final OptionalLong index;
 
@@ -92,12 +94,13 @@ public final class ClusterAdmin {
         }
     }
 
-    ClusterAdmin(AdminCalls calls) {
-        this(calls, false, OptionalLong.empty());
+    ClusterAdmin(AdminCalls calls, Function<String, RaftClient> groups) {
+        this(calls, groups, false, OptionalLong.empty());
     }
 
-    private ClusterAdmin(AdminCalls calls, boolean isForced, OptionalLong index) {
+    private ClusterAdmin(AdminCalls calls, Function<String, RaftClient> groups, boolean isForced, OptionalLong index) {
         this.calls = calls;
+        this.groups = groups;
         this.isForced = isForced;
         this.index = index;
     }
@@ -107,7 +110,7 @@ public final class ClusterAdmin {
      * {@link #restore} replaces existing data, also with the backup of another cluster.
      */
     public ClusterAdmin forced() {
-        return new ClusterAdmin(calls, true, index);
+        return new ClusterAdmin(calls, groups, true, index);
     }
 
     /**
@@ -115,7 +118,7 @@ public final class ClusterAdmin {
      * {@link Members#index()}.
      */
     public ClusterAdmin onlyAt(long configurationIndex) {
-        return new ClusterAdmin(calls, isForced, OptionalLong.of(configurationIndex));
+        return new ClusterAdmin(calls, groups, isForced, OptionalLong.of(configurationIndex));
     }
 
     /**
@@ -152,10 +155,19 @@ public final class ClusterAdmin {
 
     /**
      * Examines every node, and returns the problems with advice; never fails. During an election or a change of
-     * members, it checks again after a moment, which takes a few more seconds.
+     * members, it checks again after a moment, which takes a few more seconds. If the nodes serve several groups, it examines
+     * each of them.
      */
     public Examination examine() {
-        return AdminCalls.await(calls.examine());
+        Examination examination = AdminCalls.await(calls.examine());
+        try {
+            return examination.status().needsGroup()
+                    ? GroupsExamination.of(examination, groups(), groups)
+                    : examination;
+        } catch (RaftClientException unlisted) {
+            // Its advice names the commands that list the groups, and those say what has failed.
+            return examination;
+        }
     }
 
     /**

@@ -73,6 +73,11 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
                 .max(Comparator.comparing(NodeStatus::reachable).thenComparing(NodeStatus::term));
     }
 
+    /** Returns whether nodes have answered that they serve several groups; ask {@linkplain RaftClient#group one of those}. */
+    public boolean needsGroup() {
+        return nodes.stream().anyMatch(node -> Silence.of(node) == Silence.GROUPED);
+    }
+
     /** Returns how many entries that the leader has committed are not yet applied on a node; 0 without a leader. */
     public long lag(NodeStatus node) {
         return leader().map(leading -> Math.max(0, leading.commitIndex() - node.appliedIndex()))

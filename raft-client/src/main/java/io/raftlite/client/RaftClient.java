@@ -355,7 +355,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Returns the interface to manage the cluster: its members, its leader and its backups. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(admin);
+        return new ClusterAdmin(admin, this::group);
     }
 
     /** Returns how many sessions of this client have expired. */

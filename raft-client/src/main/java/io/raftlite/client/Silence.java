@@ -31,6 +31,7 @@ enum Silence {
             Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
 
     private static final String TLS_ONLY = "not-encrypted";
+    private static final String NO_GROUP = "group-required";
 
     private final String mark;
 
@@ -58,7 +59,11 @@ enum Silence {
 
     /** Returns the problem of a node that has answered something else than its status. */
     static String problem(HttpAnswer answer) {
-        if (answer.problem().map(Problem::code).filter(TLS_ONLY::equals).isPresent()) {
+        String code = answer.problem().map(Problem::code).orElse("");
+        if (code.equals(NO_GROUP)) {
+            return GROUPED.mark;
+        }
+        if (code.equals(TLS_ONLY)) {
             return "it accepts only TLS, " + MISNAMED.mark + "s://";
         }
         return answer.problem().isPresent() && answer.isLocked() ? LOCKED.mark + answer.reason() : answer.reason();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.access.TokenLine;
@@ -168,6 +169,19 @@ class RaftGroupsTest {
         assertThat(withoutGroup.body()).contains("group-required", "/groups/NAME");
         try (RaftClient client = RaftClient.connect(List.copyOf(members.values()))) {
             assertThat(client.admin().groups()).containsExactly("accounts", "orders");
+        }
+    }
+
+    @Test
+    void nodes_without_any_group_are_not_healthy_and_each_group_is_examined() throws Exception {
+        try (RaftClient client = RaftClient.connect(List.copyOf(members.values()))) {
+            Examination empty = client.admin().examine();
+            assertThat(empty.isHealthy()).isFalse();
+            assertThat(empty.findings().get(0).what()).contains("have started none");
+
+            nodes.get("A").store("accounts");
+
+            assertThat(client.admin().examine().findings().get(0).what()).startsWith("in accounts: the quorum is lost");
         }
     }
 

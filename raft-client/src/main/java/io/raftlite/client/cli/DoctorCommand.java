@@ -5,18 +5,14 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.BugReport;
 import io.raftlite.client.Examination;
 import io.raftlite.client.Examination.Finding;
-import io.raftlite.client.RaftClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,8 +28,6 @@ final class DoctorCommand implements Callable<Integer> {
     private static final String NOT_INSIDE =
             "It has no keys, values, commands, tokens or passwords. It does have the names"
                     + " and addresses of nodes and administrators, and the paths of files.";
-
-    private static final int NAMED_GROUPS = 5;
 
     private final RaftClientCommand root;
 
@@ -61,9 +55,6 @@ final class DoctorCommand implements Callable<Integer> {
         }
         try (CommandContext context = root.open()) {
             Examination examination = context.admin().examine();
-            if (GroupsCommand.areAskedAsOne(examination.status())) {
-                examination = ofGroups(context.client(), examination);
-            }
             if (context.isJson()) {
                 context.print(json(examination));
             } else {
@@ -71,41 +62,6 @@ final class DoctorCommand implements Callable<Integer> {
             }
             return examination.isHealthy() ? ExitCode.DONE : ExitCode.ANSWERED_NO;
         }
-    }
-
-    /** Examines each group. A finding that several have, such as a dead node, is named once. */
-    private static Examination ofGroups(RaftClient client, Examination ofPort) {
-        Map<Finding, List<String>> groups = new LinkedHashMap<>();
-        int asked = ofPort.asked();
-        for (String name : client.admin().groups()) {
-            try (RaftClient group = client.group(name)) {
-                Examination examination = group.admin().examine();
-                asked = Math.max(asked, examination.asked());
-                for (Finding finding : examination.findings()) {
-                    groups.computeIfAbsent(ofAnyGroup(finding, name), same -> new ArrayList<>())
-                            .add(name);
-                }
-            }
-        }
-        List<Finding> findings = new ArrayList<>();
-        groups.forEach((finding, names) -> findings.add(new Finding(
-                finding.isProblem(), "in " + listed(names) + ": " + finding.what(), finding.adviceForShell())));
-        findings.sort(Comparator.comparing(finding -> !finding.isProblem()));
-        return new Examination(ofPort.status(), asked, findings);
-    }
-
-    private static Finding ofAnyGroup(Finding finding, String group) {
-        String name = "(?<=\\S)(/groups)?/" + Pattern.quote(group) + "(?![\\w-])";
-        String advice = finding.adviceForShell().replaceAll(name, "");
-        return new Finding(
-                finding.isProblem(),
-                finding.what().replaceAll(name, ""),
-                advice.replace("raft-client ", "raft-client --group GROUP "));
-    }
-
-    private static String listed(List<String> groups) {
-        String first = String.join(", ", groups.subList(0, Math.min(groups.size(), NAMED_GROUPS)));
-        return groups.size() > NAMED_GROUPS ? first + " and " + (groups.size() - NAMED_GROUPS) + " more" : first;
     }
 
     private int report(Path file) throws IOException {

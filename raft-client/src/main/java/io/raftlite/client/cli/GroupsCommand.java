@@ -21,7 +21,6 @@ import picocli.CommandLine.Command;
         description = "Lists the groups of these nodes, with the leader and the health of each. Exit code 0 if all take"
                 + " commands, else 3.")
 final class GroupsCommand implements Callable<Integer> {
-    private static final String SEVERAL = "there are several groups on this port";
     /** More questions at a time would wait for connections until their time is over. */
     private static final int AT_A_TIME = 8;
 
@@ -36,11 +35,6 @@ final class GroupsCommand implements Callable<Integer> {
         try (CommandContext context = root.open()) {
             return show(context);
         }
-    }
-
-    /** Returns whether nodes have answered that they serve several groups, of which the command names none. */
-    static boolean areAskedAsOne(ClusterStatus status) {
-        return status.nodes().stream().anyMatch(node -> node.problem().contains(SEVERAL));
     }
 
     /** Prints all groups, and returns the exit code. */

@@ -32,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (CommandContext context = root.open()) {
             ClusterStatus status = context.admin().status();
-            if (!watch && GroupsCommand.areAskedAsOne(status)) {
+            if (!watch && status.needsGroup()) {
                 return GroupsCommand.show(context);
             }
             if (watch && !context.isJson() && root.terminal().isScreen()) {
