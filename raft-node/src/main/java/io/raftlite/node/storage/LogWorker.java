@@ -74,11 +74,6 @@ final class LogWorker {
         unneeded = upTo;
     }
 
-    /** Executes a batch; returns false when the log has ended. */
-    boolean carryOut(List<Work> batch) throws InterruptedException {
-        return begin(batch).isPresent() && finish();
-    }
-
     /**
      * Executes a batch up to its last flush, so that no thread has to wait for the shared log.
      *

@@ -47,6 +47,10 @@ class LogWorkerTest {
         });
     }
 
+    private boolean carryOut(List<LogWorker.Work> batch) throws InterruptedException {
+        return worker.begin(batch).isPresent() && worker.finish();
+    }
+
     @Test
     void an_installed_snapshot_that_is_opened_at_once_goes_when_a_later_one_takes_its_place() throws Exception {
         facts.opens = true;
@@ -77,7 +81,7 @@ class LogWorkerTest {
         incoming.finish();
         Ready.Persist persist = new Ready.Persist(
                 index, new HardState(1, NodeId.NONE), 0, Optional.of(meta(index)), index + 1, List.of());
-        assertThat(worker.carryOut(List.of(new LogWorker.Work.Write(persist)))).isTrue();
+        assertThat(carryOut(List.of(new LogWorker.Work.Write(persist)))).isTrue();
     }
 
     /** Without reserved space, a full disk also refuses writes and flushes, and loses earlier unflushed writes. */
@@ -93,7 +97,7 @@ class LogWorkerTest {
             }
             batch.add(new LogWorker.Work.Read(new Ready.Load(first, first + 1L, Long.MAX_VALUE)));
 
-            assertThat(worker.carryOut(batch)).isTrue();
+            assertThat(carryOut(batch)).isTrue();
             assertThat(facts.told).contains("loaded 10").endsWith("persisted " + (first + 10));
             assertThat(pauses).isPositive();
             assertThat(worker.isFull()).isFalse();
@@ -129,13 +133,13 @@ class LogWorkerTest {
         for (int index = first; index <= last; index++) {
             batch.add(new LogWorker.Work.Write(command(index)));
         }
-        assertThat(worker.carryOut(batch)).isTrue();
+        assertThat(carryOut(batch)).isTrue();
     }
 
     @Test
     void a_log_that_ended_in_order_is_not_written_again() throws Exception {
-        worker.carryOut(List.of(new LogWorker.Work.Write(command(1))));
-        assertThat(worker.carryOut(List.of(new LogWorker.Work.End()))).isFalse();
+        carryOut(List.of(new LogWorker.Work.Write(command(1))));
+        assertThat(carryOut(List.of(new LogWorker.Work.End()))).isFalse();
         long before = disk.operations();
 
         reopen();

@@ -139,7 +139,9 @@ final class SimulatedDataDirectory implements SimDisk {
             throw new IllegalStateException("recover() comes first");
         }
         try {
-            worker.carryOut(List.copyOf(given));
+            if (worker.begin(List.copyOf(given)).isPresent()) {
+                worker.finish();
+            }
         } catch (InterruptedException impossible) {
             throw new IllegalStateException(impossible);
         }
