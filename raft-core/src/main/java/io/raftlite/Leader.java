@@ -194,7 +194,9 @@ final class Leader extends Role {
         boolean sleeps = isIdle(now);
         for (PeerState peer : replication.peers()) {
             Envelope envelope = server.envelopes().request(peer.id(), peer.session());
-            peer.heartbeatSent(envelope.nonce(), now);
+            if (server.config().leaseReads()) {
+                peer.heartbeatSent(envelope.nonce(), now);
+            }
             server.outbox()
                     .sendAfterTerm(new Heartbeat(
                             envelope,

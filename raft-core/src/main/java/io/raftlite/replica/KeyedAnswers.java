@@ -45,7 +45,7 @@ final class KeyedAnswers {
         }
     }
 
-    private static final int MIN_PLACES = 64;
+    private static final int MIN_PLACES = 4;
 
     private final Map<String, KeyedAnswer> byKey = new HashMap<>();
 

@@ -13,17 +13,18 @@ import io.raftlite.node.http.WebGuard;
 import io.undertow.server.HttpHandler;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Everything that a request of a client passes before it is handled: web page, token, and certificate are checked. */
 final class ClientDoor {
-    private final List<Route> routes;
+    private final Supplier<List<Route>> routes;
     private final Host host;
     private final WebGuard guard;
     private final Optional<Access> access;
     private final boolean requiresCertificates;
 
     /** @param routes all that are behind the door; those that need no permission are open to everybody */
-    ClientDoor(NodeConfig config, Security security, List<Route> routes, Host host) {
+    ClientDoor(NodeConfig config, Security security, Supplier<List<Route>> routes, Host host) {
         this.routes = routes;
         this.host = host;
         this.guard =
@@ -36,7 +37,7 @@ final class ClientDoor {
                         Tokens.open(config.name(), file, Addresses.groupAt(config.advertise())),
                         security::mayBeMember,
                         Security::names,
-                        routes,
+                        routes.get(),
                         host));
         this.requiresCertificates =
                 config.tuning().tls().filter(TlsConfig::requiresClients).isPresent();
@@ -59,6 +60,6 @@ final class ClientDoor {
 
     /** Returns a handler that calls {@code next} for clients with a certificate, if they need one. */
     HttpHandler certified(HttpHandler next) {
-        return requiresCertificates ? new ClientCertificates(routes, host, next) : next;
+        return requiresCertificates ? new ClientCertificates(routes.get(), host, next) : next;
     }
 }

@@ -19,6 +19,7 @@ import io.raftlite.http.TokenBucket;
 import io.raftlite.http.Wire;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.events.Flows;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.metrics.Meters;
@@ -41,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +59,7 @@ final class Engine {
     private final Birth birth;
     private final SnapshotStore snapshots;
     private final NodeSnapshots fetcher;
-    private final SnapshotPuller puller;
+    private final Supplier<SnapshotPuller> puller;
     private final HttpTransport transport;
     private final EventLoop loop;
     private final StatusWatch watch;
@@ -97,7 +99,8 @@ final class Engine {
                 .orElseGet(() -> new HttpTransport(identity, Map.of(), config.electionTimeout(), wire, security));
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
-        this.puller = new SnapshotPuller(identity, config.electionTimeout().multipliedBy(10), security);
+        this.puller = new Lazy<>(
+                () -> new SnapshotPuller(identity, config.electionTimeout().multipliedBy(10), security));
         this.threads = EngineThreads.of(config);
         SystemClock clock = new SystemClock();
         RecoveredState recovered =
@@ -287,7 +290,7 @@ final class Engine {
 
     /** Closes the connections to the peers. */
     void disconnect() {
-        puller.close();
+        puller.get().close();
         transport.close();
     }
 }

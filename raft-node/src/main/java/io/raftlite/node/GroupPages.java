@@ -71,7 +71,7 @@ final class GroupPages implements Host {
                 noRoute(exchange);
             }
         };
-        ClientDoor door = new ClientDoor(config, security.calls(), routes, this);
+        ClientDoor door = new ClientDoor(config, security.calls(), () -> routes, this);
         HttpHandler clients = door.certified(door.gate(new Dashboard(pages)));
         HttpHandler members = door.guard().beforeMembers(this, this::noRoute);
         HttpHandler nodes = door.guard().beforeMembers(this, links.handler());

@@ -17,6 +17,7 @@ import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallReader;
 import io.raftlite.node.calls.CallSite;
 import io.raftlite.node.calls.CallWriter;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.calls.Shortage;
 import io.raftlite.node.calls.Timer;
 import io.raftlite.replica.Applied;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,18 +49,22 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
     private final Map<Long, Integer> opening = new ConcurrentHashMap<>();
 
     private final ByteBudget answers = ByteBudget.ofHeap();
-    private final PeerCalls peers;
+    private final Supplier<PeerCalls> peers;
     private final Moves moves;
 
     NodeCalls(RaftNode node) {
         this.node = node;
         this.moves = new Moves(node);
+        this.peers = new Lazy<>(this::peers);
+    }
+
+    private PeerCalls peers() {
         Duration electionTimeout = node.config().electionTimeout();
         LeaderCalls underWay = new LeaderCalls(
                 leader -> awaitLeaderOtherThan(leader, electionTimeout.multipliedBy(2))
                         .thenApply(status -> !status.leader().equals(leader)),
                 electionTimeout.dividedBy(2));
-        this.peers = node.transport().calls(CALL_TIMEOUT, answers, underWay);
+        return node.transport().calls(CALL_TIMEOUT, answers, underWay);
     }
 
     /** Returns the handler for the calls of other nodes. */
@@ -203,7 +209,7 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
             return CompletableFuture.completedFuture(
                     all(calls, new RaftException.Rejected(String.valueOf(wrong.getMessage()))));
         }
-        return peers.call(leader, body).handle((answer, failure) -> read(leader, calls, answer, failure));
+        return peers.get().call(leader, body).handle((answer, failure) -> read(leader, calls, answer, failure));
     }
 
     /** Returns the calls as a leader of version 1.0 can read them. */
@@ -257,6 +263,6 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
     /** Cancels the calls in flight. */
     @Override
     public void close() {
-        peers.close();
+        peers.get().close();
     }
 }

@@ -7,6 +7,7 @@ import io.raftlite.http.PeerHandler;
 import io.raftlite.http.SnapshotHandler;
 import io.raftlite.node.api.Members;
 import io.raftlite.node.api.NodeApi;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.BodyDeadline;
 import io.raftlite.node.http.ClientGate;
 import io.raftlite.node.http.EarlyAnswer;
@@ -21,12 +22,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Handles all requests on a node's port, from peers and from clients. */
 final class NodeHandler implements HttpHandler {
     private final RaftNode node;
     private final ClientGate clients;
-    private final PathHandler paths;
+    private final Supplier<PathHandler> paths;
     /** By path; one that ends with a slash includes all below. */
     private final Map<String, HttpHandler> forMembers = new TreeMap<>();
 
@@ -36,32 +38,36 @@ final class NodeHandler implements HttpHandler {
         NodeConfig config = node.config();
         NodeApi api = new NodeApi(node, config.spoolDirectory());
         Members members = new Members(node);
-        ClientDoor door = new ClientDoor(config, node.served().security(), api.routes(), members);
+        ClientDoor door = new ClientDoor(config, node.served().security(), api::routes, members);
         // The application may serve the API at another place too.
         HttpHandler pages = requireNonNull(web.apply(node, door.withRights(api)), "the handler that web returns");
         this.clients = door.gate(pages);
-        // Asks for the body if the client waits for that, as curl does with more than 1 MiB.
-        this.paths = new PathHandler(new HttpContinueReadHandler(door.certified(clients)));
         HttpHandler peers = node.transport().handler(node.engine().inbox());
         PeerHandler.PATHS.forEach(path -> forMembers.put(path, peers));
         forMembers.put(CallHandler.PATH, node.callHandler());
         forMembers.put(SnapshotHandler.PATH_PREFIX, node.engine().snapshotHandler());
-        Host strangers = members.forStrangers();
+        this.paths = new Lazy<>(() -> paths(door, members.forStrangers()));
+    }
+
+    private PathHandler paths(ClientDoor door, Host strangers) {
+        // Asks for the body if the client waits for that, as curl does with more than 1 MiB.
+        PathHandler all = new PathHandler(new HttpContinueReadHandler(door.certified(clients)));
         forMembers.forEach((path, handler) -> {
             HttpHandler guarded = door.guard().beforeMembers(strangers, handler);
             if (path.endsWith("/")) {
-                paths.addPrefixPath(path, guarded);
+                all.addPrefixPath(path, guarded);
             } else {
-                paths.addExactPath(path, guarded);
+                all.addExactPath(path, guarded);
             }
         });
+        return all;
     }
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
         EarlyAnswer.prepare(exchange);
         WebGuard.protect(exchange);
-        paths.handleRequest(exchange);
+        paths.get().handleRequest(exchange);
         // A stopping server accepts no timers.
         if (!node.isStopping()) {
             BodyDeadline.limit(exchange);

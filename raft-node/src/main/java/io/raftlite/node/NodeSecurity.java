@@ -1,7 +1,9 @@
 package io.raftlite.node;
 
 import io.raftlite.http.Security;
+import io.raftlite.node.api.MemberStatuses;
 import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.ShellWord;
 import io.raftlite.tls.Tls;
@@ -18,9 +20,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import okhttp3.ConnectionSpec;
+import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +37,11 @@ final class NodeSecurity implements AutoCloseable {
     private static final Duration WARNED = Duration.ofDays(14);
     private static final Duration A_DAY = Duration.ofDays(1);
 
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(1);
+
     private final NodeConfig config;
     private final Optional<Tls> tls;
+    private final Supplier<OkHttpClient> statuses = new Lazy<>(() -> MemberStatuses.client(calls(), STATUS_LIMIT));
     private volatile @Nullable EverySecond everySecond;
     private String lastComplaint = "";
     private Instant nextWarning = Instant.EPOCH;
@@ -99,6 +106,11 @@ final class NodeSecurity implements AutoCloseable {
                 client -> client.connectionSpecs(List.of(ConnectionSpec.MODERN_TLS, ConnectionSpec.CLEARTEXT))
                         .sslSocketFactory(files.sockets(), files.trust()),
                 config.tuning().tls().orElseThrow().members());
+    }
+
+    /** Returns the client that asks other members for their status. */
+    OkHttpClient statuses() {
+        return statuses.get();
     }
 
     Optional<Tls> tls() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,7 @@ final class NodeSnapshots implements SnapshotFetcher {
     private static final Logger logger = LoggerFactory.getLogger(NodeSnapshots.class);
 
     private final String name;
-    private final SnapshotPuller puller;
+    private final Supplier<SnapshotPuller> puller;
     private final SnapshotStore store;
     private final Function<NodeId, Optional<URI>> addresses;
     private final Consumer<Consumer<Replica>> loop;
@@ -34,7 +35,7 @@ final class NodeSnapshots implements SnapshotFetcher {
      */
     NodeSnapshots(
             String name,
-            SnapshotPuller puller,
+            Supplier<SnapshotPuller> puller,
             SnapshotStore store,
             Function<NodeId, Optional<URI>> addresses,
             Consumer<Consumer<Replica>> loop) {
@@ -62,10 +63,11 @@ final class NodeSnapshots implements SnapshotFetcher {
         }
         Pull begun = new Pull(fetch, incoming);
         pull.set(begun);
-        puller.pull(
-                new SnapshotPuller.Target(fetch.from(), address.get(), fetch.session(), snapshot.last()),
-                incoming,
-                begun);
+        puller.get()
+                .pull(
+                        new SnapshotPuller.Target(fetch.from(), address.get(), fetch.session(), snapshot.last()),
+                        incoming,
+                        begun);
     }
 
     /** Returns the progress of the current download, if any. Thread-safe. */

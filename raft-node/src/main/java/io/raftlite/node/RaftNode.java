@@ -20,6 +20,7 @@ import io.raftlite.node.calls.AnswerRelay;
 import io.raftlite.node.calls.Answering;
 import io.raftlite.node.calls.CallbackThreads;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.calls.Shortage;
 import io.raftlite.node.events.Feed;
 import io.raftlite.node.http.Answer;
@@ -69,7 +70,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftNode implements ServedNode, AutoCloseable {
     private static final long TAIL_BYTES = 8 << 20;
-    private static final Duration MEMBER_LIMIT = Duration.ofSeconds(1);
 
     private final NodeConfig config;
     private final NodeSecurity security;
@@ -93,7 +93,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     private @Nullable NodeHandler handler;
     /** Created at its first use, because most groups never need it. */
-    private final AtomicReference<MemberStatuses> others = new AtomicReference<>();
+    private final Supplier<MemberStatuses> others;
 
     private RaftNode(
             NodeConfig config,
@@ -105,6 +105,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         this.config = config;
         this.refusals = new RefusalLog(config.name());
         this.security = security;
+        this.others =
+                new Lazy<>(() -> new MemberStatuses(this, url -> OwnRequests.to(config, url), security.statuses()));
         this.birth = birth;
         this.directory = directory;
         this.machine = new NodeMachine(config.name(), machine, this::isDiskFull);
@@ -560,8 +562,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Override
     @Deprecated
     public MemberStatuses others() {
-        return others.updateAndGet(known ->
-                known != null ? known : new MemberStatuses(this, url -> OwnRequests.to(config, url), MEMBER_LIMIT));
+        return others.get();
     }
 
     @Override

@@ -159,6 +159,7 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areAmong(with(
                     PROTOCOL,
                     "java.io",
+                    "java.lang.ref",
                     "java.net.URI",
                     "java.net.URISyntaxException",
                     "java.net.URLDecoder",

@@ -1,6 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.EntryId;
+import io.raftlite.http.codec.KnownAddresses;
 import io.raftlite.http.codec.Quote;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
@@ -26,6 +27,7 @@ public record Peering(URI address, long incarnation) {
                     "peer address " + Quote.of(address.toString()) + " must be http://HOST:PORT or https://HOST:PORT");
         }
         EntryId.requireInRange("incarnation", incarnation);
+        address = KnownAddresses.shared(address);
     }
 
     /** Returns whether this version supports such an address. */

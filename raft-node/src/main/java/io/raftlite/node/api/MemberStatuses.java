@@ -7,6 +7,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.Status;
 import io.raftlite.http.PlainHttp;
+import io.raftlite.http.Security;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,9 @@ public final class MemberStatuses {
     private static final int KEEP_SECONDS = 3;
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
 
+    /** Reading from a socket ignores interrupts, so these threads do it. */
+    private static final ExecutorService THREADS = PlainHttp.threads("raft-members");
+
     /** A node has answered with a problem. */
     public static final class RefusedException extends IOException {
         private RefusedException(int code) {
@@ -48,9 +52,6 @@ public final class MemberStatuses {
     private final StatusHandlers own;
     private final Function<String, Request.Builder> requests;
     private final OkHttpClient client;
-    /** Reading from a socket ignores interrupts, so these threads do it. */
-    private final ExecutorService threads = PlainHttp.threads("raft-members");
-
     /** Those who wait here heed an interrupt. */
     private final ReentrantLock asking = new ReentrantLock();
 
@@ -60,14 +61,18 @@ public final class MemberStatuses {
 
     /**
      * @param requests starts a request of this node itself to a URL
-     * @param limit the time for an answer
+     * @param client is from {@link #client}
      */
-    public MemberStatuses(ServedNode node, Function<String, Request.Builder> requests, Duration limit) {
+    public MemberStatuses(ServedNode node, Function<String, Request.Builder> requests, OkHttpClient client) {
         this.node = node;
         this.own = new StatusHandlers(node, new Members(node));
         this.requests = requests;
-        this.client = node.security()
-                .client(limit)
+        this.client = client;
+    }
+
+    /** Returns a client for the questions of all groups of a port; {@code limit} is the time for an answer. */
+    public static OkHttpClient client(Security security, Duration limit) {
+        return security.client(limit)
                 // A connection lasts from one question to the next. If the member was restarted, the question is
                 // repeated.
                 .connectionPool(new ConnectionPool(Configuration.MAX_MEMBERS, KEEP_SECONDS, TimeUnit.SECONDS))
@@ -94,7 +99,7 @@ public final class MemberStatuses {
             told.keySet().retainAll(others);
             failures.keySet().retainAll(others);
             others.forEach(other -> told.putIfAbsent(other, UNKNOWN));
-            threads.invokeAll(others.stream()
+            THREADS.invokeAll(others.stream()
                     .map(other -> Executors.callable(() -> ask(other)))
                     .toList());
             askedNanos = System.nanoTime();

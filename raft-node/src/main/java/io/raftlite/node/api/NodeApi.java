@@ -1,5 +1,6 @@
 package io.raftlite.node.api;
 
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiRequest;
@@ -16,32 +17,35 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The HTTP API of a node: all routes in one table, with those that its application adds. */
 public final class NodeApi implements HttpHandler {
     /** The routes that accept plain bytes. An application with its own rules for commands has none of them. */
     static final String MACHINE = "/api/v1/machine";
 
-    private final List<Route> routes;
-    private final Supplier<HttpHandler> creator;
-    /** Created by the first request: an application may use only the routes, and a process may have many nodes. */
-    private volatile @Nullable HttpHandler dispatcher;
+    private final Supplier<List<Route>> routes;
+    private final Supplier<HttpHandler> dispatcher;
 
     /** @param spoolDirectory holds the bodies that are too large for memory */
     public NodeApi(ServedNode node, Path spoolDirectory) {
-        this(node, spoolDirectory, MemoryBudgets.ofHeap(), List.of());
+        this(node, spoolDirectory, MemoryBudgets.ofHeap(), List::of);
     }
 
     /**
      * Creates the API of a node whose application has its own rules for commands.
      *
-     * @param own the application's routes; each takes the place of one with the same method and path
+     * @param own creates the application's routes for the first request; each takes the place of one with the same method and path
      */
-    public NodeApi(ServedNode node, Path spoolDirectory, MemoryBudgets room, List<Route> own) {
+    public NodeApi(ServedNode node, Path spoolDirectory, MemoryBudgets room, Supplier<List<Route>> own) {
+        this.routes = new Lazy<>(() -> routes(node, room, own.get()));
+        this.dispatcher =
+                new Lazy<>(() -> new Dashboard(new ApiDispatcher(routes(), new Members(node), room, spoolDirectory)));
+    }
+
+    private List<Route> routes(ServedNode node, MemoryBudgets room, List<Route> own) {
         Members members = new Members(node);
         Gateway gateway = new Gateway(node, members);
-        this.routes = Stream.concat(
+        return Stream.concat(
                         own.stream(),
                         routes(
                                         new MachineHandlers(node, members, gateway, room),
@@ -52,7 +56,6 @@ public final class NodeApi implements HttpHandler {
                                 .filter(route -> own.isEmpty() || !route.path().startsWith(MACHINE))
                                 .filter(route -> own.stream().noneMatch(route::isReplacedBy)))
                 .toList();
-        this.creator = () -> new Dashboard(new ApiDispatcher(routes, members, room, spoolDirectory));
     }
 
     private List<Route> routes(
@@ -105,21 +108,11 @@ public final class NodeApi implements HttpHandler {
     }
 
     public List<Route> routes() {
-        return routes;
+        return routes.get();
     }
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        HttpHandler created = dispatcher;
-        (created == null ? create() : created).handleRequest(exchange);
-    }
-
-    private synchronized HttpHandler create() {
-        HttpHandler created = dispatcher;
-        if (created == null) {
-            created = creator.get();
-            dispatcher = created;
-        }
-        return created;
+        dispatcher.get().handleRequest(exchange);
     }
 }

@@ -34,7 +34,7 @@ public final class Transfers {
     private final Semaphore receivers = new Semaphore(MAX);
     private final Semaphore senders = new Semaphore(MAX);
     /** Not the server's threads: peers need them, and a client may read a backup slowly. */
-    private final Executor threads = PlainHttp.threads("raft-transfer");
+    private static final Executor THREADS = PlainHttp.threads("raft-transfer");
 
     /** @param spoolDirectory holds the bodies that are too large for memory */
     Transfers(Path spoolDirectory, ClientPace pace, Host host) {
@@ -57,7 +57,7 @@ public final class Transfers {
             return;
         }
         BodyDeadline.lift(exchange);
-        exchange.dispatch(threads, () -> {
+        exchange.dispatch(THREADS, () -> {
             CompletableFuture<Answer> answer;
             try {
                 answer = spool(exchange, handler);
@@ -127,7 +127,7 @@ public final class Transfers {
             Answers.send(exchange, tooMany("backups"));
             return;
         }
-        exchange.dispatch(threads, () -> {
+        exchange.dispatch(THREADS, () -> {
             exchange.startBlocking();
             try {
                 Path file = DataDirectory.createUpload(spoolDirectory);

@@ -12,7 +12,7 @@ import java.util.List;
  * <p>A log whose beginning was removed starts at any index.
  */
 final class EntryIndex {
-    private static final int INITIAL_CAPACITY = 64;
+    private static final int INITIAL_CAPACITY = 4;
 
     private final List<EntryId> termStarts = new ArrayList<>();
     private long[] firstIndexes = new long[INITIAL_CAPACITY];

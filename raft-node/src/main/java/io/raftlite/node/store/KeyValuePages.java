@@ -23,16 +23,20 @@ final class KeyValuePages {
      * @param spoolDirectory holds the bodies that are too large for memory
      */
     static NodeApi of(RaftNode node, StoreMachine machine, Path spoolDirectory) {
+        StoreCare care = new StoreCare(node, machine);
+        return new NodeApi(node, spoolDirectory, machine.room(), () -> routes(node, machine, care));
+    }
+
+    private static List<Route> routes(RaftNode node, StoreMachine machine, StoreCare care) {
         Members members = new Members(node);
         Gateway gateway = new Gateway(node, members);
-        StoreCare care = new StoreCare(node, machine);
         StoreWrites writes = new StoreWrites(node, members, gateway, machine);
         TransactionHandlers transactions = new TransactionHandlers(node, members, writes);
         StoreHandlers store = new StoreHandlers(node, members, gateway, machine, writes, transactions);
         Restore restore = new Restore(node, members, care.loads());
         Watches watches = new Watches(node, machine.history());
         machine.countWatchers(watches::count);
-        List<Route> routes = Stream.of(
+        return Stream.of(
                         routes(store, restore),
                         new WatchHandlers(node, members, gateway, machine.history(), watches).routes(),
                         transactions.routes(),
@@ -40,7 +44,6 @@ final class KeyValuePages {
                         new LockHandlers(node, members, gateway, writes, transactions, watches).routes())
                 .flatMap(List::stream)
                 .toList();
-        return new NodeApi(node, spoolDirectory, machine.room(), routes);
     }
 
     private static List<Route> routes(StoreHandlers store, Restore restore) {

@@ -102,7 +102,7 @@ final class OtherStores {
         if (isOld && question.asking.tryLock()) {
             try {
                 question.answer =
-                        Optional.of(read(member, now, node.served().others().statusOf(member)));
+                        Optional.of(ask(question.answer.map(Answer::member).orElse(member), member, now));
             } catch (MemberStatuses.RefusedException refused) {
                 // The process need not have started this store, so the next one asks for itself.
                 return Optional.empty();
@@ -118,6 +118,18 @@ final class OtherStores {
         // An older answer may be that of a process which has been replaced.
         return question.answer.filter(
                 answer -> now - answer.askedNanos < 3 * FRESH_NANOS && answer.askedNanos - sinceNanos >= 0);
+    }
+
+    /** Asks the store that answered last, if it still runs: each one that is asked needs memory for its HTTP API. */
+    private Answer ask(String last, String member, long now) throws IOException {
+        try {
+            return read(last, now, node.served().others().statusOf(last));
+        } catch (MemberStatuses.RefusedException refused) {
+            if (last.equals(member)) {
+                throw refused;
+            }
+            return ask(member, member, now);
+        }
     }
 
     private static Answer read(String member, long askedNanos, JsonObject status) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
+import io.raftlite.http.Security;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.OneNode;
 import java.io.BufferedReader;
@@ -33,7 +34,8 @@ class MemberStatusesTest {
     }
 
     private static MemberStatuses statuses(RaftNode node, Duration limit) {
-        return new MemberStatuses(node, url -> new Request.Builder().url(url), limit);
+        return new MemberStatuses(
+                node, url -> new Request.Builder().url(url), MemberStatuses.client(Security.NONE, limit));
     }
 
     private static void addMember(OneNode cluster, String address) {

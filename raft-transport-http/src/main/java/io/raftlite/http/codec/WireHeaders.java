@@ -177,7 +177,7 @@ public record WireHeaders(
     private static Optional<URI> address(Lookup lookup) throws MalformedException {
         try {
             String text = text(lookup, ADDRESS);
-            return text.isEmpty() ? Optional.empty() : Optional.of(new URI(text));
+            return text.isEmpty() ? Optional.empty() : Optional.of(KnownAddresses.shared(new URI(text)));
         } catch (URISyntaxException unknown) {
             return Optional.empty();
         }
