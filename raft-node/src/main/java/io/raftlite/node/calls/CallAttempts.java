@@ -6,6 +6,7 @@ import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +16,15 @@ import org.jspecify.annotations.Nullable;
  * later one that did nothing does not make the outcome certain. Guarded by its lane.
  */
 final class CallAttempts {
+    /** Instead of the place of an earlier call: it may reach the leader before all of them. */
+    static final long AFTER_NONE = 0;
+
+    /** Instead of the place of an earlier call: it must reach the leader after all of them. */
+    static final long AFTER_ALL = -1;
+
     private final long place;
     private final boolean isOnce;
-    private final boolean follows;
+    private final long after;
     private long deadlineNanos;
     private final CompletableFuture<Applied> answer;
     private Call call;
@@ -31,20 +38,15 @@ final class CallAttempts {
     /**
      * @param place its position among the calls of a lane
      * @param isOnce whether the node numbers this command, so that it is applied once
-     * @param follows whether it must reach the leader after the call before it
+     * @param after the place of the call that must reach the leader before it
      * @param answer the future of the application
      */
     CallAttempts(
-            long place,
-            Call call,
-            boolean isOnce,
-            boolean follows,
-            long deadlineNanos,
-            CompletableFuture<Applied> answer) {
+            long place, Call call, boolean isOnce, long after, long deadlineNanos, CompletableFuture<Applied> answer) {
         this.place = place;
         this.call = call;
         this.isOnce = isOnce;
-        this.follows = follows;
+        this.after = after;
         this.deadlineNanos = deadlineNanos;
         this.answer = answer;
     }
@@ -53,8 +55,9 @@ final class CallAttempts {
         return place;
     }
 
-    boolean follows() {
-        return follows;
+    /** Returns whether it may be sent while other requests are under way, in one that begins with {@code batch}. */
+    boolean mayOvertake(List<CallAttempts> batch) {
+        return after == AFTER_NONE || (!batch.isEmpty() && batch.get(batch.size() - 1).place == after);
     }
 
     long deadlineNanos() {

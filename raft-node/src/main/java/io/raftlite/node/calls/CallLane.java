@@ -113,7 +113,7 @@ final class CallLane implements AutoCloseable {
             if (refusal.isPresent()) {
                 return CompletableFuture.failedFuture(refusal.get());
             }
-            attempts = open(call, isOnce, false, new NodeFuture<>(answering));
+            attempts = open(call, isOnce, CallAttempts.AFTER_NONE, new NodeFuture<>(answering));
             isDirect = waiting.isEmpty() && !isHandingOut && kind.isHere(site.status()) && isReady(attempts);
             if (!isDirect) {
                 enqueue(attempts);
@@ -137,7 +137,11 @@ final class CallLane implements AutoCloseable {
                 refusal(one.call())
                         .ifPresentOrElse(
                                 refusal -> refused.add(() -> one.answer().completeExceptionally(refusal)),
-                                () -> enqueue(open(one.call(), false, last > before, one.answer())));
+                                () -> enqueue(open(
+                                        one.call(),
+                                        false,
+                                        last > before ? last : CallAttempts.AFTER_NONE,
+                                        one.answer())));
             }
         }
         refused.forEach(Runnable::run);
@@ -149,7 +153,9 @@ final class CallLane implements AutoCloseable {
     void goOn(Ask ask, NodeId leader, Throwable failure) {
         CallAttempts attempts;
         synchronized (this) {
-            attempts = refusal(ask.call()).isPresent() ? null : open(ask.call(), false, true, ask.answer());
+            attempts = refusal(ask.call()).isPresent()
+                    ? null
+                    : open(ask.call(), false, CallAttempts.AFTER_ALL, ask.answer());
         }
         if (attempts == null) {
             answering.tell(ask.answer(), null, failure);
@@ -160,9 +166,9 @@ final class CallLane implements AutoCloseable {
         }
     }
 
-    private CallAttempts open(Call call, boolean isOnce, boolean follows, CompletableFuture<Applied> answer) {
+    private CallAttempts open(Call call, boolean isOnce, long after, CompletableFuture<Applied> answer) {
         CallAttempts attempts =
-                new CallAttempts(++last, call, isOnce, follows, site.nanoTime() + patience.nanos(), answer);
+                new CallAttempts(++last, call, isOnce, after, site.nanoTime() + patience.nanos(), answer);
         open.add(attempts);
         openBytes += call.sizeBytes();
         return attempts;
@@ -241,12 +247,12 @@ final class CallLane implements AutoCloseable {
             return avoided == null ? () -> awaitAnother(leader, patience.limit()) : () -> awaitAnother(avoided, PAUSE);
         }
         boolean isHere = kind.isHere(status);
-        // A request in flight may have the call that the first one follows.
-        int maxUnderWay = waiting.firstEntry().getValue().follows() ? 1 : kind.maxUnderWay;
-        if (!isHere && underWay >= maxUnderWay) {
+        boolean overtakes = !isHere && underWay > 0;
+        if ((!isHere && underWay >= kind.maxUnderWay)
+                || (overtakes && !waiting.firstEntry().getValue().mayOvertake(List.of()))) {
             return null;
         }
-        List<CallAttempts> batch = take(isHere ? CallReader.MAX_CALLS : kind.maxCalls);
+        List<CallAttempts> batch = take(isHere ? CallReader.MAX_CALLS : kind.maxCalls, overtakes);
         if (!batch.isEmpty()) {
             isHandingOut = isHere;
             underWay += isHere ? 0 : 1;
@@ -259,13 +265,15 @@ final class CallLane implements AutoCloseable {
         return this::openSession;
     }
 
-    private List<CallAttempts> take(int maxCalls) {
+    private List<CallAttempts> take(int maxCalls, boolean overtakes) {
         List<CallAttempts> batch = new ArrayList<>();
         int bytes = 0;
         while (!waiting.isEmpty() && batch.size() < maxCalls) {
             CallAttempts first = waiting.firstEntry().getValue();
             bytes += first.call().sizeBytes();
-            if ((!batch.isEmpty() && bytes > MAX_BYTES) || !isReady(first)) {
+            if ((!batch.isEmpty() && bytes > MAX_BYTES)
+                    || (overtakes && !first.mayOvertake(batch))
+                    || !isReady(first)) {
                 break;
             }
             dequeue(first);

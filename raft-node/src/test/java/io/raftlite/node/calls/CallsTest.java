@@ -521,6 +521,26 @@ class CallsTest {
     }
 
     @Test
+    void a_command_that_is_sent_again_does_not_take_along_one_that_must_wait() {
+        site.lead(B);
+        String large = "v".repeat(600_000);
+        ask(new Origin.Anonymous(), "other");
+        ask(new Origin.Anonymous(), "x" + large, "y" + large);
+        Asked other = site.next();
+        Asked first = site.next();
+
+        other.fail(new NotLeader(B));
+        site.passTime(PAUSE);
+
+        Asked again = site.next();
+        assertThat(again.texts()).containsExactly("other");
+        again.answer(9);
+        assertThat(site.isQuiet()).isTrue();
+        first.answer(10);
+        assertThat(site.next().texts()).containsExactly("y" + large);
+    }
+
+    @Test
     void what_a_deposed_leader_has_not_done_is_done_by_its_successor_in_the_same_order() {
         site.lead(SELF);
         List<CompletableFuture<Applied>> answers = ask(new Origin.Anonymous(), "x", "y", "z");
