@@ -66,7 +66,7 @@ record Piece(Place place, long offset, ByteBuffer bytes) {
      */
     static boolean settle(Disk disk, Place place, List<Piece> pieces) throws IOException {
         try (Disk.File file = disk.open(place.fileName())) {
-            if (!isOf(place, file)) {
+            if (!isOf(place, place.fileName(), file)) {
                 return false;
             }
             write(file, pieces);
@@ -79,21 +79,27 @@ record Piece(Place place, long offset, ByteBuffer bytes) {
 
     /** Returns whether the log has gone on in later segments. */
     private static boolean isReplacedBySnapshot(Disk disk, Place place) throws IOException {
+        Optional<String> last;
         try {
-            Optional<String> last =
-                    disk.list().stream().filter(SegmentHeader::isFileName).max(String::compareTo);
+            last = disk.list().stream().filter(SegmentHeader::isFileName).max(String::compareTo);
             // Else a crash could bring the file back without these pieces.
             disk.forceDirectory();
-            return last.isPresent() && last.get().compareTo(place.fileName()) > 0;
         } catch (NoSuchFileException gone) {
             return false;
         }
+        if (last.isEmpty() || last.get().compareTo(place.fileName()) <= 0) {
+            return false;
+        }
+        // If the log has just removed this segment too, the pieces stay until the next attempt.
+        try (Disk.File later = disk.open(last.get())) {
+            return isOf(place, last.get(), later);
+        }
     }
 
-    private static boolean isOf(Place place, Disk.File file) throws IOException {
+    private static boolean isOf(Place place, String name, Disk.File file) throws IOException {
         ByteBuffer header = ByteBuffer.allocate((int) Math.min(file.sizeBytes(), SegmentHeader.BYTES));
         file.read(0, header);
-        return SegmentHeader.decode(place.fileName(), header.flip()).logId() == place.logId;
+        return SegmentHeader.decode(name, header.flip()).logId() == place.logId;
     }
 
     /** Pieces that follow each other take one write. */

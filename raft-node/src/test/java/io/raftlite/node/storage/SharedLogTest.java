@@ -244,6 +244,26 @@ class SharedLogTest {
     }
 
     @Test
+    void the_later_segments_of_another_log_do_not_replace_pieces() throws IOException {
+        Node node = new Node();
+        node.writeAll(100);
+        Group other = new Group();
+        LogRecovery.create(other.disk, 3, SEGMENT_BYTES);
+        other.log = Node.recover(other.disk, 3);
+        for (int i = 0; i < 10; i++) {
+            other.append(SEGMENT_BYTES / 2);
+            other.sync();
+        }
+        other.compact();
+        assertThat(other.disk.list()).doesNotContain(SegmentHeader.fileName(1));
+        node.groups.put("b", other);
+
+        assertThat(node.shared.settle()).isEmpty();
+
+        assertThat(node.lost).containsExactly("b");
+    }
+
+    @Test
     void nothing_acknowledged_is_lost_when_the_machine_stops_at_any_moment() throws IOException {
         for (int seed = 1; seed <= 300; seed++) {
             Random random = new Random(seed);
