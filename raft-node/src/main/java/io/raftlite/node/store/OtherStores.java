@@ -122,14 +122,19 @@ final class OtherStores {
 
     /** Asks the store that answered last, if it still runs: each one that is asked needs memory for its HTTP API. */
     private Answer ask(String last, String member, long now) throws IOException {
+        MemberStatuses statuses = node.served().others();
         try {
-            return read(last, now, node.served().others().statusOf(last));
+            JsonObject status = statuses.statusOf(last);
+            // Another state machine may have its name now.
+            if (last.equals(member) || status.has(StoreMachine.LIMIT_BYTES)) {
+                return read(last, now, status);
+            }
         } catch (MemberStatuses.RefusedException refused) {
             if (last.equals(member)) {
                 throw refused;
             }
-            return ask(member, member, now);
         }
+        return read(member, now, statuses.statusOf(member));
     }
 
     private static Answer read(String member, long askedNanos, JsonObject status) {
