@@ -78,11 +78,10 @@ final class BatchCaller {
 
     private final HttpCaller caller;
     private final Map<Way, Gathering> gatherings = new HashMap<>();
-    private final AnswerDelivery delivery;
+    private final AnswerDelivery delivery = new AnswerDelivery();
 
     BatchCaller(HttpCaller caller) {
         this.caller = caller;
-        this.delivery = caller.delivery();
     }
 
     boolean isClosed() {
@@ -154,7 +153,7 @@ final class BatchCaller {
 
     /** Returns whether a batch may be sent now; if not, another thread sends it later. */
     private boolean beginsTurn(Gathering gathering) {
-        return gathering.turns.begin(() -> caller.execute(() -> carry(gathering, take(gathering))));
+        return gathering.turns.begin(() -> caller.executeApart(() -> carry(gathering, take(gathering))));
     }
 
     /** Returns the next batch; an empty one if nothing waits, or if it is not its turn. */

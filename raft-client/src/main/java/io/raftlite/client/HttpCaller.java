@@ -49,6 +49,7 @@ final class HttpCaller implements AutoCloseable {
     static final int MAX_UNDER_WAY = 128;
 
     private static final int MAX_THREADS = 2_048;
+    private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
     private static final int MAX_BODY_BYTES = 64 << 20;
     private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
     /** A node sends nothing while it restores a backup. */
@@ -106,7 +107,6 @@ final class HttpCaller implements AutoCloseable {
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
 
-    private final AnswerDelivery delivery;
     /** By host and port. */
     private final Map<String, Turns> turns;
 
@@ -128,13 +128,11 @@ final class HttpCaller implements AutoCloseable {
         this.authorizations = endpoints.authorizations();
         this.threads = owner.threads;
         this.client = owner.client;
-        this.delivery = owner.delivery;
         this.turns = owner.turns;
     }
 
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
         this.owner = null;
-        this.delivery = new AnswerDelivery();
         this.turns = new ConcurrentHashMap<>();
         this.security = security;
         this.timeout = timeout;
@@ -294,14 +292,22 @@ final class HttpCaller implements AutoCloseable {
         }
     }
 
+    /** Like {@link #execute}, but waits for a thread if there is none now, because the calling one has other work. */
+    void executeApart(Runnable asking) {
+        try {
+            threads.execute(asking);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            if (threads.isShutdown()) {
+                asking.run();
+            } else {
+                Timer.after(THREAD_PAUSE.toNanos(), () -> executeApart(asking));
+            }
+        }
+    }
+
     /** Runs a task on a thread of this caller after a pause. */
     void later(long pauseNanos, Runnable task) {
         Timer.after(pauseNanos, () -> execute(task));
-    }
-
-    /** Returns what delivers the answers of all groups. */
-    AnswerDelivery delivery() {
-        return delivery;
     }
 
     /** Returns the turns that all groups of a node share. */
