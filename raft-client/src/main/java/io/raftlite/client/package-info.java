@@ -18,12 +18,13 @@
  *   {@link ClusterLife}        says which cluster a session or a position is of
  *   {@link RequestQueue}       sends all other requests
  *   {@link BatchCaller}        puts those that wait into one request
+ *   {@link Turns}              lets the groups of a busy node take turns
  * Leases and watches
  *   {@link Leases}             renews them
  *   {@link KeyFeed}            one stream of changes, for all watches of the same keys
  * Health
  *   {@link StatusQuestion}     asks all nodes
- *   {@link Diagnosis}          finds what is wrong
+ *   {@link Diagnosis}          finds what is wrong; {@link GroupsExamination}, in several groups
  * </pre>
  */
 @NullMarked
