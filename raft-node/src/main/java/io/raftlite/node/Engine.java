@@ -204,10 +204,10 @@ final class Engine {
         if (member.equals(birth.self())) {
             return config.name();
         }
-        return transport.peers().stream()
-                .filter(peer -> peer.id().equals(member) && !peer.name().isEmpty())
+        return transport
+                .status(member)
                 .map(PeerStatus::name)
-                .findFirst()
+                .filter(name -> !name.isEmpty())
                 .orElse(member.value());
     }
 

@@ -287,6 +287,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
         return peers.values().stream().map(Peer::status).toList();
     }
 
+    /** Returns what is known about one peer; empty if it is none. */
+    public Optional<PeerStatus> status(NodeId id) {
+        return peer(id).map(Peer::status);
+    }
+
     /** Returns the peers that run release 1.0, or have told nothing yet. */
     public List<NodeId> early() {
         return peers.values().stream().filter(Peer::isEarly).map(Peer::id).toList();

@@ -163,14 +163,22 @@ public record WireHeaders(
         if (value == null) {
             return absent;
         }
-        boolean isWhole =
-                !value.isEmpty() && value.length() <= 16 && value.chars().allMatch(c -> c >= '0' && c <= '9');
+        boolean isWhole = !value.isEmpty() && value.length() <= 16 && isWithin(value, '0', '9');
         long number = isWhole ? Long.parseLong(value) : -1;
         if (number < 0 || number > EntryId.MAX) {
             throw new MalformedException(
                     "header " + header + " must be a whole number in 0.." + EntryId.MAX + ", not " + Quote.of(value));
         }
         return number;
+    }
+
+    private static boolean isWithin(String text, char lowest, char highest) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < lowest || text.charAt(i) > highest) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** An invalid address counts as none; callers check whether this version supports it. */
@@ -236,7 +244,14 @@ public record WireHeaders(
 
         private HeaderText() {}
 
+        private static boolean isPlain(String text) {
+            return isWithin(text, '!', '~') && text.indexOf('%') < 0;
+        }
+
         static String encode(String text) {
+            if (isPlain(text)) {
+                return text;
+            }
             StringBuilder value = new StringBuilder(text.length());
             for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
                 boolean isPlain = b > ' ' && b < 0x7f && b != '%';
@@ -246,8 +261,11 @@ public record WireHeaders(
         }
 
         static String decode(String header, String value) throws MalformedException {
+            if (isPlain(value)) {
+                return value;
+            }
             try {
-                if (value.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
+                if (isWithin(value, ' ', '~')) {
                     // In Latin-1 each byte is one character, so no byte is lost. A plus means a space in forms only.
                     String bytes = URLDecoder.decode(value.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
                     ByteBuffer utf8 = StandardCharsets.ISO_8859_1.encode(bytes);
