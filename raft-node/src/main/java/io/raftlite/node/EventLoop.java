@@ -17,7 +17,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.xnio.XnioIoThread;
 
 /**
  * Runs a replica, on one thread at a time, and holds its input queues.
@@ -180,7 +178,7 @@ final class EventLoop implements Inbox, Executor {
     }
 
     private void wakeFromAnywhere() {
-        if (Thread.currentThread() instanceof NodeThread || XnioIoThread.currentThread() != null) {
+        if (Thread.currentThread() instanceof NodeThread || NetworkThread.isCurrent()) {
             wake();
         } else if (!driving.isLocked()) {
             // The thread that holds the lock checks again after releasing it.
@@ -204,21 +202,19 @@ final class EventLoop implements Inbox, Executor {
      * first reads from the others that are ready, so that all their input is handled in one turn.
      */
     private void wake() {
-        XnioIoThread network = XnioIoThread.currentThread();
-        if (network == null) {
+        if (!NetworkThread.isCurrent()) {
             drive();
         } else if (!isDeferred.get()) {
             isDeferred.set(true);
-            try {
-                network.execute(() -> {
-                    isDeferred.set(false);
-                    drive();
-                });
-            } catch (RejectedExecutionException serverStopped) {
-                isDeferred.set(false);
-                drive();
+            if (!NetworkThread.defers(this::driveDeferred)) {
+                driveDeferred();
             }
         }
+    }
+
+    private void driveDeferred() {
+        isDeferred.set(false);
+        drive();
     }
 
     private void drive() {

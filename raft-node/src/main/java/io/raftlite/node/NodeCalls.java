@@ -260,6 +260,13 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
         Timer.after(pause, node.served().background()).execute(task);
     }
 
+    @Override
+    public void afterReading(Runnable task) {
+        if (!NetworkThread.defers(task)) {
+            task.run();
+        }
+    }
+
     /** Cancels the calls in flight. */
     @Override
     public void close() {

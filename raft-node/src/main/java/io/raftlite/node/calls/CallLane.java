@@ -146,7 +146,8 @@ final class CallLane implements AutoCloseable {
         }
         refused.forEach(Runnable::run);
         watchTime();
-        goOn();
+        // Else the first of many requests would go alone.
+        site.afterReading(this::goOn);
     }
 
     /** Goes on with a call that has failed when this node made it, while {@code leader} led. */

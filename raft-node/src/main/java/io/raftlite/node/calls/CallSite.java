@@ -40,4 +40,9 @@ public interface CallSite {
 
     /** Runs a task after a pause. */
     void later(Duration pause, Runnable task);
+
+    /** Runs a task on this thread: after it has read the requests that are ready, if it reads any, else at once. */
+    default void afterReading(Runnable task) {
+        task.run();
+    }
 }
