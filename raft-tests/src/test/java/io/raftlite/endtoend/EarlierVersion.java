@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -33,6 +34,12 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
             SystemCommand.run("git", "clone", "--quiet", "--no-checkout", root.toString(), folder.toString());
         }
         SystemCommand.run("git", "-C", folder.toString(), "checkout", "--quiet", COMMIT);
+        // Release 1.0 leaves Maven 48 MB for compiled code, and its checks may need more.
+        Files.writeString(
+                Files.createDirectories(folder.resolve(".mvn")).resolve("jvm.config"),
+                "\n-XX:ReservedCodeCacheSize=128m\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         SystemCommand.run(
                 "mvn",
                 "--batch-mode",
