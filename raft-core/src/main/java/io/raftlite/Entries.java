@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * An immutable list of entries, of one class for every size. {@link List#copyOf} has another class for one or two elements.
- * So when a load of many clients ended, the JVM dropped its compiled code for the whole way of an entry, and compiled it again.
+ * An immutable list of entries whose class does not depend on its size. {@link List#copyOf} has another class for one or two
+ * elements. With that, the JVM must compile the whole way of an entry again when batches become small.
  */
 final class Entries extends AbstractList<Entry> {
     private final Object[] entries;
