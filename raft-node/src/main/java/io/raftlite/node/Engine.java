@@ -290,6 +290,7 @@ final class Engine {
 
     /** Closes the connections to the peers. */
     void disconnect() {
+        // Even an unused one: after an interrupted stop the loop may still ask for a download, which must be refused.
         puller.get().close();
         transport.close();
     }

@@ -10,6 +10,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.http.Security;
+import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class Joining implements AutoCloseable {
 
     private final RaftNode node;
     /** Created for the first change, which most nodes never need. */
-    private volatile @Nullable OkHttpClient client;
+    private final Lazy<OkHttpClient> client;
 
     private final EverySecond everySecond;
     private String lastComplaint = "";
@@ -61,6 +62,7 @@ final class Joining implements AutoCloseable {
 
     Joining(RaftNode node) {
         this.node = node;
+        this.client = new Lazy<>(() -> client(node.served().security(), LIMIT));
         this.everySecond = new EverySecond(this::look);
     }
 
@@ -174,8 +176,7 @@ final class Joining implements AutoCloseable {
             json.name("url").value(address);
             json.endObject();
         }
-        OkHttpClient caller = client == null ? client(node.served().security(), LIMIT) : client;
-        client = caller;
+        OkHttpClient caller = client.get();
         String refusal = "";
         String silence = "no node of the cluster is known";
         for (URI contact : contacts()) {
@@ -260,10 +261,9 @@ final class Joining implements AutoCloseable {
     @Override
     public void close() {
         everySecond.close();
-        OkHttpClient caller = client;
-        if (caller != null) {
+        client.ifCreated().ifPresent(caller -> {
             caller.dispatcher().cancelAll();
             caller.connectionPool().evictAll();
-        }
+        });
     }
 }

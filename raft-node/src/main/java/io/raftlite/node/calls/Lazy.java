@@ -1,5 +1,6 @@
 package io.raftlite.node.calls;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,11 @@ public final class Lazy<T> implements Supplier<T> {
     public T get() {
         T known = created;
         return known == null ? create() : known;
+    }
+
+    /** Returns the part without creating it. */
+    public Optional<T> ifCreated() {
+        return Optional.ofNullable(created);
     }
 
     private synchronized T create() {
