@@ -110,11 +110,12 @@ final class NodeBackups implements Backups.Source {
     }
 
     @Override
-    public MachineRestore restore(long maxBytes) {
+    public MachineRestore restore(long maxBytes) throws IOException {
         if (application instanceof MachineRestore own) {
             return own;
         }
-        machine.restorable().ifPresent(own -> RestoreRoom.require(node, maxBytes, own.roomBytes()));
+        Snapshot state = Backups.prepared(node.read(() -> RestorableMachine.captured(application)));
+        RestoreRoom.require(node, machine.restorable().orElseThrow(), maxBytes, state);
         return new PieceRestore(maxBytes, this::refusal);
     }
 

@@ -5,10 +5,12 @@ import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.calls.Shortage;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -38,13 +40,16 @@ final class NodeMachine implements StateMachine {
      * Wraps the application's machine.
      *
      * @param node the node's name in the log
+     * @param spoolDirectory holds the copy of the old state during a restore
      * @param isDiskFull whether the disk has no room for another command
      */
-    NodeMachine(String node, StateMachine application, BooleanSupplier isDiskFull) {
+    NodeMachine(String node, StateMachine application, Path spoolDirectory, BooleanSupplier isDiskFull) {
+        // A typed machine decodes all of a backup before it changes. Reading its old state again would double its heap.
+        Optional<Path> rollback = application instanceof TypedMachine ? Optional.empty() : Optional.of(spoolDirectory);
         this.isDiskFull = isDiskFull;
         this.restorable = application instanceof MachineRestore
                 ? Optional.empty()
-                : Optional.of(new RestorableMachine(node, application));
+                : Optional.of(new RestorableMachine(node, application, rollback));
         this.machine = restorable.<StateMachine>map(own -> own).orElse(application);
     }
 

@@ -109,7 +109,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 new Lazy<>(() -> new MemberStatuses(this, url -> OwnRequests.to(config, url), security.statuses()));
         this.birth = birth;
         this.directory = directory;
-        this.machine = new NodeMachine(config.name(), machine, this::isDiskFull);
+        this.machine = new NodeMachine(config.name(), machine, config.spoolDirectory(), this::isDiskFull);
         this.machineReport = machine instanceof MachineReport report
                 ? Optional.of(report)
                 : this.machine.restorable().map(own -> own);

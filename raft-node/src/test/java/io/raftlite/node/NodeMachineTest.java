@@ -11,13 +11,15 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NodeMachineTest {
     private boolean isDiskFull;
-    private final NodeMachine machine = new NodeMachine("A", new KeyValueMachine(), () -> isDiskFull);
+    private final NodeMachine machine =
+            new NodeMachine("A", new KeyValueMachine(), Path.of("unused"), () -> isDiskFull);
 
     @Test
     void a_machine_without_a_snapshot_is_named_as_the_reason() {
@@ -28,7 +30,7 @@ class NodeMachineTest {
                 return null;
             }
         };
-        NodeMachine empty = new NodeMachine("A", silent, () -> false);
+        NodeMachine empty = new NodeMachine("A", silent, Path.of("unused"), () -> false);
 
         assertThatThrownBy(() -> RestorableMachine.captured(silent)).hasMessage("snapshot returned null");
         assertThatThrownBy(empty::snapshot).hasMessage("snapshot returned null");
@@ -79,7 +81,7 @@ class NodeMachineTest {
     @Test
     void a_state_that_cannot_be_captured_keeps_no_command_from_being_applied() {
         EmbeddedCluster.Numbers silent = new EmbeddedCluster.Numbers();
-        NodeMachine wrapped = new NodeMachine("A", silent, () -> false);
+        NodeMachine wrapped = new NodeMachine("A", silent, Path.of("unused"), () -> false);
         ByteBuffer question = wrapped.question(1, silent::snapshot);
 
         wrapped.apply(2, 0, EmbeddedCluster.Numbers.bytes(7));

@@ -8,7 +8,12 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.node.api.FakeLeader;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +33,7 @@ class RestoreRoomTest {
 
     private RaftNode node;
     private Path backup;
+    private volatile int paddingBytes;
 
     @BeforeEach
     void start() throws Exception {
@@ -37,7 +43,7 @@ class RestoreRoomTest {
                         .electionTimeout(Duration.ofMillis(200))
                         .inMemory()
                         .build(),
-                new Sum());
+                new PaddedSum());
         node.submit(Sum.number(1)).get(20, TimeUnit.SECONDS);
         backup = directory.resolve("backup");
         node.backup(backup);
@@ -88,6 +94,74 @@ class RestoreRoomTest {
             node.restore(backup);
 
             assertThat(sum()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void a_member_without_disk_space_for_the_copy_of_the_state_prevents_the_restore() throws Exception {
+        try (FakeLeader member = member("{\"restoreLimitBytes\":9000,\"disk\":{\"freeBytes\":10}}")) {
+            addMember(member.address());
+
+            assertThatThrownBy(() -> node.restore(backup))
+                    .isInstanceOf(RaftException.Rejected.class)
+                    .hasMessageContaining("free space on the disk of the member B");
+            assertThat(sum()).isEqualTo(2);
+        }
+    }
+
+    /** Release 1.1 copies the old state into its heap after the commit. */
+    @Test
+    void a_member_of_release_1_1_whose_heap_cannot_hold_the_old_state_prevents_the_restore() throws Exception {
+        paddingBytes = 10_000;
+        try (FakeLeader member = member("{\"restoreLimitBytes\":9000,\"version\":\"1.1.0\"}")) {
+            addMember(member.address());
+
+            assertThatThrownBy(() -> node.restore(backup))
+                    .isInstanceOf(RaftException.Rejected.class)
+                    .hasMessageContaining("upgrade it");
+            paddingBytes = 0;
+            node.restore(backup);
+
+            assertThat(sum()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void a_state_that_cannot_be_written_prevents_the_restore_and_halts_nobody() throws Exception {
+        paddingBytes = -1;
+
+        assertThatThrownBy(() -> node.restore(backup))
+                .isInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("cannot write its current state");
+        assertThat(sum()).isEqualTo(2);
+    }
+
+    /** A sum whose snapshots are longer by {@code paddingBytes}; they fail if that is negative. */
+    private final class PaddedSum implements StateMachine {
+        private final Sum sum = new Sum();
+
+        @Override
+        public ByteBuffer apply(long index, ByteBuffer command) {
+            return sum.apply(index, command);
+        }
+
+        @Override
+        public ByteBuffer query(ByteBuffer query) {
+            return sum.query(query);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            Snapshot state = sum.snapshot();
+            return out -> {
+                state.writeTo(out);
+                out.write(new byte[paddingBytes]);
+            };
+        }
+
+        @Override
+        public void restore(InputStream snapshot) throws IOException {
+            sum.restore(snapshot);
         }
     }
 }

@@ -40,7 +40,7 @@ public final class Backups {
          *
          * @throws RaftException.Rejected if a member cannot hold it
          */
-        public MachineRestore restore(long maxBytes);
+        MachineRestore restore(long maxBytes) throws IOException;
     }
 
     /** A state, and the index up to which it has all entries. */
@@ -106,15 +106,19 @@ public final class Backups {
         }
     }
 
-    /** Only the last command changes the state, so an earlier one with an unknown outcome has changed nothing. */
+    /** Waits for a step before the last command of a restore: even with an unknown outcome, it has changed nothing. */
+    public static <T> T prepared(CompletableFuture<T> step) throws IOException {
+        try {
+            return await(step);
+        } catch (RaftException.OutcomeUnknown | RaftException.NodeStopped unknown) {
+            throw new IOException("the restore failed, nothing has changed: " + unknown.getMessage(), unknown);
+        }
+    }
+
     private final class Log implements MachineRestore.Log {
         @Override
         public Applied prepare(ByteBuffer command) throws IOException {
-            try {
-                return await(node.submit(command));
-            } catch (RaftException.OutcomeUnknown | RaftException.NodeStopped unknown) {
-                throw new IOException("the restore failed, nothing has changed: " + unknown.getMessage(), unknown);
-            }
+            return prepared(node.submit(command));
         }
 
         @Override

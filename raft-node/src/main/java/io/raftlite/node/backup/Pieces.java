@@ -1,10 +1,8 @@
 package io.raftlite.node.backup;
 
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -28,21 +26,6 @@ final class Pieces {
     /** Returns the current pieces, which must not be modified. */
     List<byte[]> list() {
         return new ArrayList<>(pieces);
-    }
-
-    /** Returns a stream that adds everything written to it. */
-    OutputStream filler() {
-        return new OutputStream() {
-            @Override
-            public void write(int b) {
-                write(new byte[] {(byte) b}, 0, 1);
-            }
-
-            @Override
-            public void write(byte[] from, int offset, int count) {
-                add(Arrays.copyOfRange(from, offset, offset + count));
-            }
-        };
     }
 
     /** Returns a stream of the content, which is released while it is read. */

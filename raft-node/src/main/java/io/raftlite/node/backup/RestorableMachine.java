@@ -5,14 +5,12 @@ import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreCommand.Outcome;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PushbackInputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,20 +38,28 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     private final String node;
     private final StateMachine machine;
+    private final Optional<Path> rollbackDirectory;
     private final long roomBytes;
     private @Nullable OpenRestore open;
     private volatile long lastIndex;
     private volatile @Nullable Refusal refusal;
 
-    /** @param node the node's name in the log */
-    public RestorableMachine(String node, StateMachine machine) {
-        this(node, machine, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
+    /**
+     * Wraps a machine.
+     *
+     * @param node the node's name in the log
+     * @param rollbackDirectory holds the copy of the old state during a restore; empty for a machine that changes
+     *     nothing before it has read all of a backup
+     */
+    public RestorableMachine(String node, StateMachine machine, Optional<Path> rollbackDirectory) {
+        this(node, machine, rollbackDirectory, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     }
 
     /** @param roomBytes the maximum size of a backup that this node accepts as leader */
-    RestorableMachine(String node, StateMachine machine, long roomBytes) {
+    RestorableMachine(String node, StateMachine machine, Optional<Path> rollbackDirectory, long roomBytes) {
         this.node = node;
         this.machine = machine;
+        this.rollbackDirectory = rollbackDirectory;
         this.roomBytes = roomBytes;
     }
 
@@ -75,6 +81,11 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     /** Returns the maximum size of a backup that this node can hold beside the old and the new state. */
     public long roomBytes() {
         return roomBytes;
+    }
+
+    /** Returns whether a restore writes a copy of the old state to the disk. */
+    public boolean copiesState() {
+        return rollbackDirectory.isPresent();
     }
 
     @Override
@@ -163,7 +174,19 @@ public final class RestorableMachine implements StateMachine, MachineReport {
      * exception halts the node, as in {@link #apply}.
      */
     private Outcome replaceState(long index, Pieces backup) {
-        Pieces old = capture();
+        if (rollbackDirectory.isEmpty()) {
+            return read(index, backup);
+        }
+        try (Rollback rollback = Rollback.of(node, machine, rollbackDirectory.get())) {
+            Outcome outcome = read(index, backup);
+            if (outcome == Outcome.REFUSED) {
+                rollback.run(index);
+            }
+            return outcome;
+        }
+    }
+
+    private Outcome read(long index, Pieces backup) {
         try {
             machine.restore(index, backup.drain());
             logger.info("{} [STATE] a backup has replaced the state index={}", node, index);
@@ -171,27 +194,8 @@ public final class RestorableMachine implements StateMachine, MachineReport {
         } catch (IOException unreadable) {
             logger.warn("{} [STATE] cannot read a backup, the state is unchanged index={}", node, index, unreadable);
             refusal = new Refusal(index, unreadable);
-        }
-        try {
-            machine.restore(index, old.drain());
             return Outcome.REFUSED;
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the state machine cannot read what it wrote itself", failure);
         }
-    }
-
-    /**
-     * The snapshot is written at once: that takes less memory, and the machine may reuse its objects when it reads
-     * another state.
-     */
-    private Pieces capture() {
-        Pieces state = new Pieces();
-        try (OutputStream out = new BufferedOutputStream(state.filler(), RestoreCommand.PIECE_BYTES)) {
-            captured(machine).writeTo(out);
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the state machine cannot write its state", failure);
-        }
-        return state;
     }
 
     @Override

@@ -27,7 +27,7 @@ class BackupsTest {
     private static class OneMachine implements Backups.Source {
         private final String name;
         private final Notes notes = new Notes();
-        private final RestorableMachine machine = new RestorableMachine("A", notes);
+        private final RestorableMachine machine = Notes.restorable(notes);
         private long index;
         private int left = Integer.MAX_VALUE;
         private CompletableFuture<Applied> failure = new CompletableFuture<>();

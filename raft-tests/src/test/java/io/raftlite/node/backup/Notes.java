@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * Appends texts to one another; its snapshot is that text, and so is every answer. It cannot read a state with a {@code
@@ -14,6 +16,11 @@ import java.util.Arrays;
  */
 public final class Notes implements StateMachine {
     private byte[] text = new byte[0];
+
+    /** Returns a machine that can restore backups; its short-lived copies are in the temporary directory. */
+    static RestorableMachine restorable(StateMachine notes) {
+        return new RestorableMachine("A", notes, Optional.of(Path.of(System.getProperty("java.io.tmpdir"))));
+    }
 
     public static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1));

@@ -15,18 +15,28 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Restoring a machine that has no code for backups. */
 class RestorableMachineTest {
     private static final long ROOM_BYTES = 1000;
 
+    @TempDir
+    private static Path directory;
+
     private final RestorableMachine machine = machine();
     private long index;
 
     private static RestorableMachine machine() {
-        return new RestorableMachine("A", new Notes(), ROOM_BYTES);
+        return new RestorableMachine("A", new Notes(), Optional.of(directory), ROOM_BYTES);
     }
 
     private long begin() {
@@ -116,11 +126,59 @@ class RestorableMachineTest {
         assertThat(text(machine)).isEqualTo("old");
         assertThat(machine.refusal().orElseThrow().index()).isEqualTo(index);
         assertThat(machine.refusal().orElseThrow().cause()).hasMessage("there is a ? at 3");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void a_copy_of_the_old_state_that_fails_halts_the_node_only_if_the_backup_is_unreadable_too() {
+        RestorableMachine noDisk = new RestorableMachine("A", new Notes(), Optional.of(directory.resolve("gone")));
+        noDisk.apply(1, RestoreCommand.begin(100));
+
+        assertThat(Outcome.decode(noDisk.apply(2, piece(1, 0, "new", true)))).isEqualTo(Outcome.TAKEN);
+        assertThat(text(noDisk)).isEqualTo("new");
+
+        noDisk.apply(3, RestoreCommand.begin(100));
+        assertThatThrownBy(() -> noDisk.apply(4, piece(3, 0, "half?", true))).hasMessageContaining("no copy");
+    }
+
+    @Test
+    void the_old_state_is_in_a_file_while_the_machine_reads_the_backup() {
+        List<String> copies = new ArrayList<>();
+        Spy spy = new Spy(copies);
+        RestorableMachine large = new RestorableMachine("A", spy, Optional.of(directory));
+        large.apply(1, RestoreCommand.begin(100));
+
+        large.apply(2, piece(1, 0, "new", true));
+
+        assertThat(copies).containsExactly("old");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    /** Records the contents of the files in the directory while it is restored. */
+    private record Spy(List<String> copies) implements StateMachine {
+        @Override
+        public ByteBuffer query(ByteBuffer query) {
+            return query;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.write(Notes.bytes("old").array());
+        }
+
+        @Override
+        public void restore(InputStream snapshot) throws IOException {
+            try (Stream<Path> files = Files.list(directory)) {
+                for (Path file : files.toList()) {
+                    copies.add(Files.readString(file));
+                }
+            }
+        }
     }
 
     @Test
     void any_other_failure_of_the_machine_goes_on_and_halts_the_node() {
-        RestorableMachine broken = new RestorableMachine("A", new StateMachine() {
+        RestorableMachine broken = Notes.restorable(new StateMachine() {
             @Override
             public ByteBuffer apply(long index, ByteBuffer command) {
                 return command;

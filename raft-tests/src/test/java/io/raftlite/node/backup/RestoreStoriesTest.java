@@ -20,7 +20,7 @@ class RestoreStoriesTest {
     private static Simulation cluster(long seed) {
         Simulation cluster = Simulation.of(3)
                 .seed(seed)
-                .machine(() -> new RestorableMachine("A", new Notes()))
+                .machine(() -> Notes.restorable(new Notes()))
                 .start();
         write(cluster, Notes.bytes("old state"));
         return cluster;
@@ -69,7 +69,7 @@ class RestoreStoriesTest {
     @Test
     void a_server_that_was_away_gets_the_middle_of_a_restore_by_a_snapshot_of_the_leader() {
         Simulation cluster = Simulation.of(3)
-                .machine(() -> new RestorableMachine("A", new Notes()))
+                .machine(() -> Notes.restorable(new Notes()))
                 .config(config -> config.snapshotBytes(200).logCacheBytes(100).maxAppendBytes(100))
                 .start();
         SimServer away = cluster.server(

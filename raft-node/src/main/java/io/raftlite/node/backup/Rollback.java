@@ -1,0 +1,78 @@
+package io.raftlite.node.backup;
+
+import io.raftlite.replica.StateMachine;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A copy of a machine's state, for the case that the machine fails halfway through a backup. It is in a file, because
+ * the state may be larger than the heap.
+ *
+ * <p>The restore is committed by now, so a copy that fails must not halt the node: a readable backup does not need it.
+ */
+final class Rollback implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(Rollback.class);
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final StateMachine machine;
+    private @Nullable Path file;
+
+    private Rollback(StateMachine machine) {
+        this.machine = machine;
+    }
+
+    /** Copies the current state into {@code directory}, if that is possible. */
+    static Rollback of(String node, StateMachine machine, Path directory) {
+        Rollback rollback = new Rollback(machine);
+        try {
+            // Named like the body of a request, so that a node of any release deletes it at its start after a crash.
+            Path file = Files.createTempFile(directory, "upload", ".tmp");
+            rollback.file = file;
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER_BYTES)) {
+                RestorableMachine.captured(machine).writeTo(out);
+            }
+        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+            rollback.close();
+            logger.warn(
+                    "{} [STATE] restores a backup without a copy of the old state directory={}",
+                    node,
+                    directory,
+                    failure);
+        }
+        return rollback;
+    }
+
+    /** Gives the machine its old state again. An exception halts the node, whose state differs from that of the others. */
+    void run(long index) {
+        if (file == null) {
+            throw new IllegalStateException("the state machine cannot read the backup, and there is no copy of its old"
+                    + " state: the log says why. Fix that, and restart the node");
+        }
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+            machine.restore(index, in);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the state machine cannot read what it wrote itself", failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (file != null) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException failure) {
+            logger.warn("cannot delete a temporary file file={}", file, failure);
+        }
+        file = null;
+    }
+}
