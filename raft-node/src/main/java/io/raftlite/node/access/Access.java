@@ -108,7 +108,7 @@ public final class Access {
         if (sent == null) {
             String proof = exchange.getRequestHeaders().getFirst(MEMBER_HEADER);
             return proof != null && mayBeMember.test(exchange) && tokens.isProof(proof)
-                    ? Judgement.good(Rights.OF_A_MEMBER, () -> true)
+                    ? Judgement.good(Rights.OF_A_MEMBER, () -> tokens.isProof(proof))
                     : judge(
                             table -> table.ofCertificate(() -> names.apply(exchange)),
                             "the request has no token; send the header Authorization: Bearer TOKEN",

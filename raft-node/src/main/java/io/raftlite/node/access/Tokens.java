@@ -34,6 +34,11 @@ public final class Tokens {
     /** How long an open stream may go on with a removed token, until it asks again. */
     private static final long OPEN_NANOS = Duration.ofMillis(400).toNanos();
 
+    /** How long the previous file is a member's proof, because another member may get the new file later than this one. */
+    private static final long PREVIOUS_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private record Previous(String proof, long replacedNanos) {}
+
     /** A valid token, or an expired one. */
     record Found(Rights rights, Optional<LocalDate> endedOn) {}
 
@@ -50,8 +55,7 @@ public final class Tokens {
 
     private volatile long lookedNanos;
     private volatile TokenTable table;
-    /** Kept because another member may read the new file later than this one. */
-    private volatile TokenTable tableBefore;
+    private volatile Previous previous;
 
     Tokens(String node, Path file, String group, LongSupplier nanoTime, InstantSource clock) {
         this.node = node;
@@ -66,7 +70,7 @@ public final class Tokens {
         } catch (IOException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException("--tokens: " + sentence(file, wrong), wrong);
         }
-        this.tableBefore = table;
+        this.previous = new Previous(table.proof(), lookedNanos);
     }
 
     /**
@@ -141,12 +145,17 @@ public final class Tokens {
         }
     }
 
-    /** Returns whether {@code proof} comes from a node with the same file, now or before its last change. */
+    /** Returns whether {@code proof} comes from a node with the same file, now or less than a minute ago. */
     boolean isProof(String proof) {
         look(USUAL_NANOS);
         return isEqual(proof, table.proof())
-                || isEqual(proof, tableBefore.proof())
+                || isPrevious(proof)
                 || (look(SHORT_NANOS) && isEqual(proof, table.proof()));
+    }
+
+    private boolean isPrevious(String proof) {
+        Previous last = previous;
+        return nanoTime.getAsLong() - last.replacedNanos < PREVIOUS_NANOS && isEqual(proof, last.proof);
     }
 
     private static boolean isEqual(String one, String other) {
@@ -173,8 +182,8 @@ public final class Tokens {
             byte[] bytes = read(file);
             if (!Arrays.equals(bytes, content)) {
                 TokenTable next = TokenTable.parse(bytes, group);
+                previous = new Previous(table.proof(), changedNanos());
                 content = bytes;
-                tableBefore = table;
                 table = next;
                 logger.info("{} [STATE] reads {} tokens from {}", node, next.size(), file);
             }
@@ -186,5 +195,17 @@ public final class Tokens {
                 logger.warn("{} [STATE] keeps the old tokens, because the new file is invalid: {}", node, sentence);
             }
         }
+    }
+
+    /**
+     * Returns when the file was changed. Only requests make a node read it, so that may be long ago: the first request with
+     * a stolen proof must not start the time in which it is accepted. The time of the file may be wrong, but the change was
+     * after the last check.
+     */
+    private long changedNanos() throws IOException {
+        long now = nanoTime.getAsLong();
+        Duration age = Duration.between(Files.getLastModifiedTime(file).toInstant(), clock.instant());
+        boolean isPossible = !age.isNegative() && age.compareTo(Duration.ofNanos(now - lookedNanos)) <= 0;
+        return isPossible ? now - age.toNanos() : lookedNanos;
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -282,5 +283,31 @@ class TokensTest {
         assertThat(tokens.isProof(proof)).isTrue();
         assertThat(tokens.isProof("")).isFalse();
         assertThat(next).isNotEqualTo(proof);
+    }
+
+    @Test
+    void the_previous_file_is_a_proof_for_one_minute() throws IOException {
+        Tokens tokens = open(line(TOKEN));
+        String proof = Tokens.proof(file).orElseThrow();
+        pass(Duration.ofDays(1));
+        Files.setLastModifiedTime(Files.writeString(file, line(OTHER)), FileTime.from(now));
+        assertThat(tokens.isProof(proof)).isTrue();
+
+        pass(Duration.ofSeconds(59));
+        assertThat(tokens.isProof(proof)).isTrue();
+        pass(Duration.ofSeconds(2));
+        assertThat(tokens.isProof(proof)).isFalse();
+    }
+
+    @Test
+    void the_minute_of_the_previous_file_also_passes_at_a_node_without_requests() throws IOException {
+        Tokens tokens = open(line(TOKEN));
+        String proof = Tokens.proof(file).orElseThrow();
+        Files.setLastModifiedTime(Files.writeString(file, line(OTHER)), FileTime.from(now));
+
+        pass(Duration.ofDays(1));
+        now = now.plus(Duration.ofDays(1));
+
+        assertThat(tokens.isProof(proof)).isFalse();
     }
 }
