@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** The certificates that a client trusts, and its own credentials: a certificate, a token or both. */
 final class ClientSecurity {
     private static final Logger logger = LoggerFactory.getLogger(RaftClient.class);
-    private static final long TOKEN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private static final TlsFiles NO_FILES =
@@ -34,6 +34,7 @@ final class ClientSecurity {
     private final Optional<Path> tokenFile;
     private volatile Optional<String> token;
     private volatile long tokenReadNanos;
+    private volatile long tlsReadNanos = System.nanoTime();
     private @Nullable FileTime tokenTime;
 
     /** Returns the default: the client trusts the authorities that Java trusts, and has no credentials. */
@@ -112,8 +113,16 @@ final class ClientSecurity {
         }
     }
 
-    /** Reads changed certificates before a connection is encrypted. */
+    /** Reads changed certificates once a second at most: a busy client may never open another connection. */
+    void refreshIfDue() {
+        if (tls.isPresent() && System.nanoTime() - tlsReadNanos > REFRESH_NANOS) {
+            refresh();
+        }
+    }
+
+    /** Reads changed certificates, and closes the connections to nodes that are no longer trusted. */
     void refresh() {
+        tlsReadNanos = System.nanoTime();
         try {
             if (tls.isPresent()) {
                 tls.get().refresh();
@@ -130,7 +139,7 @@ final class ClientSecurity {
         if (!isPrivate) {
             return Optional.empty();
         }
-        if (tokenFile.isPresent() && System.nanoTime() - tokenReadNanos > TOKEN_NANOS) {
+        if (tokenFile.isPresent() && System.nanoTime() - tokenReadNanos > REFRESH_NANOS) {
             refreshToken();
         }
         return token.map(word -> "Bearer " + word);

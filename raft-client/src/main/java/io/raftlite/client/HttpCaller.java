@@ -70,6 +70,11 @@ final class HttpCaller implements AutoCloseable {
 
     private final class Progress extends EventListener {
         @Override
+        public void callStart(Call call) {
+            security.refreshIfDue();
+        }
+
+        @Override
         public void secureConnectStart(Call call) {
             security.refresh();
         }

@@ -7,6 +7,7 @@ import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.util.PooledAdaptor;
 import java.io.IOException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +26,8 @@ import org.xnio.ssl.SslConnection;
  * Accepts the connections of a node with TLS. The first byte shows whether a caller uses TLS; a plain request gets a
  * plain answer.
  *
- * <p>A connection that is not ready for requests after a time limit is closed.
+ * <p>A connection that is not ready for requests after a time limit is closed, and so is one whose certificate is no
+ * longer trusted.
  */
 final class TlsListener implements ChannelListener<StreamConnection> {
     private static final int HANDSHAKE = 0x16;
@@ -113,7 +115,21 @@ final class TlsListener implements ChannelListener<StreamConnection> {
                 // client. Without ciphers, the next one fails.
                 engine.setEnabledCipherSuites(new String[0]);
             }
+            tls.closeWhenDistrusted(engine.getSession(), connection::isOpen, () -> close(secure));
         });
         return secure;
+    }
+
+    /** Closes a connection on its I/O thread, where the handlers of its requests expect to learn of that. */
+    private static void close(SslConnection connection) {
+        if (connection.getIoThread() == Thread.currentThread()) {
+            IoUtils.safeClose(connection);
+            return;
+        }
+        try {
+            connection.getIoThread().execute(() -> IoUtils.safeClose(connection));
+        } catch (RejectedExecutionException serverStops) {
+            // The server closes all its connections.
+        }
     }
 }

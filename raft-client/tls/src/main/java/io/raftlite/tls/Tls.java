@@ -1,5 +1,6 @@
 package io.raftlite.tls;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,17 +12,21 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
  * TLS with certificates from files, which may change. Connections that are made after {@link #refresh} use the new
- * files; open connections are not affected.
+ * files. Open connections stay open, unless the CA of the peer's certificate was removed.
  */
 public final class Tls {
     private final TlsFiles files;
     private final Check check;
+    private final TrustedConnections connections;
     private volatile Credentials current;
     private List<Object> seen;
 
@@ -30,6 +35,7 @@ public final class Tls {
         this.check = check;
         this.seen = look(files);
         this.current = read();
+        this.connections = new TrustedConnections(current.trust());
     }
 
     /** A further check of the own certificate and of those of the authorities, also of new ones. */
@@ -69,7 +75,19 @@ public final class Tls {
         }
         current = read();
         seen = now;
+        connections.trust(current.trust());
         return true;
+    }
+
+    /**
+     * Closes a connection as soon as {@link #refresh} finds that the certificate of its peer is no longer trusted; at once
+     * if that is so already. Call it after the handshake. The connections of {@link #sockets} need no such call.
+     *
+     * @param isOpen returns false once the connection has ended, which is then forgotten
+     * @param end closes the connection; runs on any thread, and must not block
+     */
+    public void closeWhenDistrusted(SSLSession session, BooleanSupplier isOpen, Closeable end) {
+        connections.add(session, isOpen, end);
     }
 
     /** Returns times, sizes and paths, which differ if the files have changed. */
@@ -118,34 +136,46 @@ public final class Tls {
             return context().getSocketFactory();
         }
 
+        private Socket watched(Socket encrypted) {
+            return watched(encrypted, encrypted);
+        }
+
+        /** @param transport the socket to close: closing an encrypted one waits for a thread that writes to it */
+        private Socket watched(Socket encrypted, Socket transport) {
+            ((SSLSocket) encrypted)
+                    .addHandshakeCompletedListener(
+                            done -> closeWhenDistrusted(done.getSession(), () -> !encrypted.isClosed(), transport));
+            return encrypted;
+        }
+
         @Override
         public Socket createSocket(Socket connected, String host, int port, boolean autoClose) throws IOException {
-            return now().createSocket(connected, host, port, autoClose);
+            return watched(now().createSocket(connected, host, port, autoClose), connected);
         }
 
         @Override
         public Socket createSocket() throws IOException {
-            return now().createSocket();
+            return watched(now().createSocket());
         }
 
         @Override
         public Socket createSocket(String host, int port) throws IOException {
-            return now().createSocket(host, port);
+            return watched(now().createSocket(host, port));
         }
 
         @Override
         public Socket createSocket(String host, int port, InetAddress local, int localPort) throws IOException {
-            return now().createSocket(host, port, local, localPort);
+            return watched(now().createSocket(host, port, local, localPort));
         }
 
         @Override
         public Socket createSocket(InetAddress host, int port) throws IOException {
-            return now().createSocket(host, port);
+            return watched(now().createSocket(host, port));
         }
 
         @Override
         public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) throws IOException {
-            return now().createSocket(host, port, local, localPort);
+            return watched(now().createSocket(host, port, local, localPort));
         }
 
         @Override
