@@ -67,7 +67,7 @@ final class FileTransfer {
                 }
                 reasons.add(node + ": " + answer.reason());
                 if (answer.status() == 307) {
-                    answer.redirect()
+                    answer.redirect(path)
                             .or(() -> problem.flatMap(HttpAnswer.Problem::leader))
                             .ifPresent(leader -> {
                                 open.remove(leader);

@@ -161,9 +161,15 @@ record HttpAnswer(
         return problem().map(Problem::detail).orElse("does not answer like a node of Raft Lite (HTTP " + status + ")");
     }
 
-    /** Returns the node at the target of the redirect. */
-    Optional<URI> redirect() {
-        int path = location.indexOf('/', location.indexOf("://") + 3);
-        return Endpoint.member(path < 0 ? location : location.substring(0, path));
+    /**
+     * Returns the member at which a redirect asks to repeat a request, with its group if it has one. Empty if the target is
+     * anything else than the same path at a member: there the request would mean something else.
+     */
+    Optional<URI> redirect(String pathAndQuery) {
+        String target = location.split("\\?", 2)[0];
+        String path = pathAndQuery.split("\\?", 2)[0];
+        return target.endsWith(path)
+                ? Endpoint.member(target.substring(0, target.length() - path.length()))
+                : Optional.empty();
     }
 }

@@ -263,7 +263,9 @@ final class LeaderRequest implements BatchCaller.Reply {
         note(node, "does not lead");
         lastCode = problem.code();
         endpoints.forget(node);
-        Optional<URI> leader = problem.leader().or(answer::redirect).filter(other -> !other.equals(node));
+        Optional<URI> leader = problem.leader()
+                .or(() -> answer.redirect(request.pathAndQuery()))
+                .filter(other -> !other.equals(node));
         if (leader.isEmpty() || forwarding) {
             tryNext();
             return;
