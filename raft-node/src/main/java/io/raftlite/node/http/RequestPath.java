@@ -1,17 +1,18 @@
 package io.raftlite.node.http;
 
 import io.undertow.server.HttpServerExchange;
-import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Normalizes the path of a request. */
-final class RequestPath {
+public final class RequestPath {
     /** The paths after which the rest is one name. */
-    private static final List<String> NAMES = List.of("/api/v1/kv/", "/api/v1/locks/");
+    private static final Pattern NAMES = Pattern.compile("/+api/+v1/+(kv|locks)/");
 
     private RequestPath() {}
 
     /** Returns the path as it was sent, without the scheme and host that a proxy may have put before it. */
-    static String of(HttpServerExchange exchange) {
+    public static String of(HttpServerExchange exchange) {
         String target = exchange.getRequestURI();
         if (!exchange.isHostIncludedInRequestURI()) {
             return target;
@@ -21,7 +22,7 @@ final class RequestPath {
     }
 
     /**
-     * Returns the normalized path; the same object if nothing changes.
+     * Returns the normalized path.
      *
      * <p>Everything after {@code /api/v1/kv/} is one key, with its slashes encoded; so is the name of a lock. Elsewhere
      * extra slashes are removed.
@@ -29,11 +30,10 @@ final class RequestPath {
      * @param path still encoded, without the query
      */
     static String straight(String path) {
-        for (String start : NAMES) {
-            if (path.startsWith(start)) {
-                int slash = path.indexOf('/', start.length());
-                return slash < 0 ? path : start + path.substring(start.length()).replace("/", "%2F");
-            }
+        Matcher start = NAMES.matcher(path);
+        if (start.lookingAt()) {
+            return "/api/v1/" + start.group(1) + "/"
+                    + path.substring(start.end()).replace("/", "%2F");
         }
         String single = path.contains("//") ? path.replaceAll("/{2,}", "/") : path;
         return single.length() > 1 && single.endsWith("/") ? single.substring(0, single.length() - 1) : single;
