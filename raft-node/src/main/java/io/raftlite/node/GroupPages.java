@@ -15,6 +15,7 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Need;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.RefusalLog;
+import io.raftlite.node.http.RequestPath;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.undertow.server.HttpHandler;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 /** The routes of a port with several groups that concern all of them: which there are, their health, and their metrics. */
 final class GroupPages implements Host {
     private static final String SEVERAL = "there are several groups on this port";
-    private static final Pattern GROUP = Pattern.compile("/groups/([^/]+)(?:/.*)?");
+    private static final Pattern GROUP = Pattern.compile("/groups/([^/]+)(/.*)?");
     private static final Pattern OF_MEMBERS = Pattern.compile("(?:/groups/[^/]*)?/raft/.*");
 
     private final NodeConfig config;
@@ -87,17 +88,19 @@ final class GroupPages implements Host {
     }
 
     private void noRoute(HttpServerExchange exchange) {
-        Matcher named = GROUP.matcher(exchange.getRelativePath());
+        Matcher named = GROUP.matcher(RequestPath.of(exchange));
         if (isJoining(exchange)) {
             // Release 1.0 shows the answer only if it is not a JSON object.
             byte[] text = ('"' + SEVERAL + ", so a node without groups cannot join\"").getBytes(StandardCharsets.UTF_8);
             Answers.send(exchange, new Answer(StatusCodes.BAD_REQUEST, Answer.JSON, Map.of(), ByteBuffer.wrap(text)));
         } else if (!named.matches()) {
             Answers.send(exchange, Problem.GROUP_REQUIRED.answer(SEVERAL + ": name one, as in --group orders", this));
-        } else if (groups.get().containsKey(named.group(1))) {
-            // Its page refers to files beside it.
+        } else if (named.group(2) == null && groups.get().containsKey(named.group(1))) {
+            // The page of a group refers to files beside it, so its address needs the slash. A longer path gets here if
+            // the group has started a moment ago; with another slash it would name another key.
+            String query = exchange.getQueryString();
             exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT);
-            exchange.getResponseHeaders().put(Headers.LOCATION, exchange.getRelativePath() + "/");
+            exchange.getResponseHeaders().put(Headers.LOCATION, named.group() + (query.isEmpty() ? "/" : "/?" + query));
             exchange.endExchange();
         } else {
             // It may start the group later.

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,6 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     private final NodeConfig config;
-    private final GroupHandler handler;
     private final GroupHost host;
     private final HttpServer server;
     /** Can be read while a group is being started, which may take long. */
@@ -45,7 +45,9 @@ public final class RaftGroups implements AutoCloseable {
     private RaftGroups(NodeConfig config, GroupHost host) throws NodeException {
         this.config = config;
         this.host = host;
-        this.handler = new GroupHandler(new GroupPages(config, this::groups).handler(host.security(), host.links()));
+        GroupHandler handler = new GroupHandler(
+                name -> Optional.ofNullable(groups.get(name)).map(RaftNode::handler),
+                new GroupPages(config, this::groups).handler(host.security(), host.links()));
         this.server = HttpServer.start(config, handler, host.security());
         this.spread = new LeaderSpread(config, groups.values());
         this.heap = new HeapCare(groups.values());
@@ -88,11 +90,28 @@ public final class RaftGroups implements AutoCloseable {
      * Starts a group on some of the members, this node among them.
      *
      * @param members the ids of its first members, the same at each of them
+     * @throws IllegalArgumentException if this node is not among them, or one is not a member in the configuration of this
+     *     node. A {@linkplain NodeConfig#joining joining} node takes the other members from the group itself
      */
     public RaftNode group(String name, Set<String> members, StateMachine machine) throws NodeException {
         requireNonNull(machine, "machine");
         Set<String> chosen = Set.copyOf(members);
+        if (config.join().isEmpty()) {
+            requireKnown(name, chosen);
+        }
         return start(name, member -> chosen.contains(member.value()), group -> RaftNode.start(group, machine));
+    }
+
+    private void requireKnown(String group, Set<String> ids) {
+        List<String> known =
+                config.members().keySet().stream().map(NodeId::value).toList();
+        List<String> unknown =
+                ids.stream().filter(id -> !known.contains(id)).sorted().toList();
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException("the group " + group + " names " + unknown
+                    + ", but this node has the addresses of " + known + " only: correct the ids, or add the members to"
+                    + " NodeConfig.builder. A group that has data keeps its members, whatever the set says");
+        }
     }
 
     /** Starts a group with the key-value store as its state machine, on all members. */
@@ -104,7 +123,6 @@ public final class RaftGroups implements AutoCloseable {
         requireStopped(requireNonNull(name, "name"), "the group " + name + " runs already");
         RaftNode group = start.with(config.inGroup(name, isMember, host));
         groups.put(name, group);
-        handler.serve(name, group.handler());
         return group;
     }
 
@@ -131,7 +149,6 @@ public final class RaftGroups implements AutoCloseable {
         Addresses.requireGroup(requireNonNull(name, "name"));
         requireStopped(name, "the group " + name + " runs: close it first");
         groups.remove(name);
-        handler.forget(name);
         host.delete(name);
     }
 

@@ -2,29 +2,23 @@ package io.raftlite.node.http;
 
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Passes each request to the group that its path names: {@code /groups/NAME/x} is {@code /x} there. */
 public final class GroupHandler implements HttpHandler {
     private static final String PREFIX = "/groups/";
 
-    private final Map<String, HttpHandler> groups = new ConcurrentHashMap<>();
+    private final Function<String, Optional<HttpHandler>> groups;
     private final HttpHandler pages;
 
-    /** @param pages handles the requests that name no group, or one that was not started */
-    public GroupHandler(HttpHandler pages) {
+    /**
+     * @param groups returns the handler of the group with a name, if it was started
+     * @param pages handles the requests that name no group, or one that was not started
+     */
+    public GroupHandler(Function<String, Optional<HttpHandler>> groups, HttpHandler pages) {
+        this.groups = groups;
         this.pages = pages;
-    }
-
-    /** Sets the handler of a group. */
-    public void serve(String group, HttpHandler handler) {
-        groups.put(group, handler);
-    }
-
-    /** Removes the handler of a group. */
-    public void forget(String group) {
-        groups.remove(group);
     }
 
     @Override
@@ -33,8 +27,8 @@ public final class GroupHandler implements HttpHandler {
         String path = RequestPath.of(exchange);
         String rest = path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : "";
         int slash = rest.indexOf('/');
-        HttpHandler handler = slash < 0 ? null : groups.get(rest.substring(0, slash));
-        if (handler == null) {
+        Optional<HttpHandler> handler = slash < 0 ? Optional.empty() : groups.apply(rest.substring(0, slash));
+        if (handler.isEmpty()) {
             pages.handleRequest(exchange);
         } else {
             int begin = PREFIX.length() + slash;
@@ -42,7 +36,7 @@ public final class GroupHandler implements HttpHandler {
             exchange.setRequestURI(path.substring(begin));
             exchange.setRequestPath(decoded);
             exchange.setRelativePath(decoded);
-            handler.handleRequest(exchange);
+            handler.get().handleRequest(exchange);
         }
     }
 }
