@@ -108,12 +108,13 @@ final class Diagnosis {
         List<NodeStatus> distant =
                 status.nodes().stream().filter(NodeStatus::isVouchedFor).toList();
         List<NodeStatus> silent = voters.stream()
-                .filter(node -> !node.reachable() && !node.isVouchedFor())
+                .filter(node -> node.isHalted() || (!node.reachable() && !node.isVouchedFor()))
                 .toList();
         List<NodeStatus> full = voters.stream().filter(NodeStatus::diskFull).toList();
         List<NodeStatus> refused = voters.stream()
                 .filter(node -> node.refusal().contains(ADD_AGAIN))
                 .toList();
+        List<NodeStatus> halted = voters.stream().filter(NodeStatus::isHalted).toList();
         int quorum = voters.size() / 2 + 1;
         int answering = voters.size() - silent.size();
         String count = answering + " of " + voters.size() + " voters answer, " + quorum + " are needed";
@@ -129,6 +130,12 @@ final class Diagnosis {
                             .findFirst()
                             .map(Silence::advice)
                             .orElse(Advice.of("start the nodes, or give other addresses: ", Advice.ENDPOINTS)));
+        } else if (answering < quorum && !halted.isEmpty()) {
+            problem(
+                    "the quorum is lost: " + halted.size() + " of " + voters.size() + " voters "
+                            + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
+                            + haltReason(halted.get(0)),
+                    "fix the cause, and " + wake(silent));
         } else if (answering < quorum && leader.isEmpty() && !moved().isEmpty()) {
             problem(
                     "the quorum is lost: " + count + ", and "
@@ -191,7 +198,12 @@ final class Diagnosis {
 
     private static String wake(List<NodeStatus> silent) {
         boolean isSuspended = silent.stream().allMatch(node -> Silence.of(node) == Silence.SUSPENDED);
-        return (isSuspended ? "look at the processes of " : "start ") + names(silent);
+        String start = silent.stream().anyMatch(NodeStatus::isHalted) ? "restart " : "start ";
+        return (isSuspended ? "look at the processes of " : start) + names(silent);
+    }
+
+    private String haltReason(NodeStatus node) {
+        return report(node).map(said -> said.own().halted()).orElse("its log says why");
     }
 
     /** Returns the nodes whose own addresses differ from those in the configuration. */
@@ -237,6 +249,10 @@ final class Diagnosis {
                     "; to move it to this cluster, remove it from its"
                             + " own cluster first, then start it with --join and a new --data directory; keep the"
                             + " old directory");
+            return;
+        }
+        if (node.isHalted()) {
+            problem(name(node) + " has halted: " + haltReason(node), "fix the cause, and restart it; its log has more");
             return;
         }
         if (!node.reachable() && !node.isVouchedFor()) {

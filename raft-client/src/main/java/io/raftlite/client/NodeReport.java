@@ -52,6 +52,7 @@ record NodeReport(
      * @param directory its data directory; empty if unknown
      * @param fastestFlushMillis how long the fastest write of its log took within the last minute
      * @param failingTask how a task of the application keeps failing; empty if none does
+     * @param halted why it has halted; empty if it runs
      */
     record Own(
             long recoveries,
@@ -59,10 +60,11 @@ record NodeReport(
             String electionTimeout,
             String directory,
             long fastestFlushMillis,
-            String failingTask) {
+            String failingTask,
+            String halted) {
         private static final String TIMEOUT = "electionTimeoutMillis";
 
-        static final Own UNKNOWN = new Own(0, OptionalLong.empty(), "", "", 0, "");
+        static final Own UNKNOWN = new Own(0, OptionalLong.empty(), "", "", 0, "", "");
 
         private static Own of(JsonObject json) {
             JsonObject disk = Json.object(json, "disk");
@@ -72,7 +74,16 @@ record NodeReport(
                     Json.has(json, TIMEOUT) ? Json.number(json, TIMEOUT) + " ms" : "",
                     Json.string(disk, "directory"),
                     Json.number(disk, "fastestFlushMillis"),
-                    Json.string(json, "failingTask"));
+                    Json.string(json, "failingTask"),
+                    halted(json));
+        }
+
+        /** A halted node of release 1.1 says only that it is about to stop, and knows no leader. */
+        private static String halted(JsonObject json) {
+            boolean isSilentHalt = !json.has("halted")
+                    && Json.string(json, "unready").equals("the node is about to stop")
+                    && !Json.has(Json.object(json, "leader"), "id");
+            return isSilentHalt ? "it was stopped, or its log says why" : Json.string(json, "halted");
         }
 
         private static OptionalLong clockAheadMillis(String time) {
@@ -111,13 +122,14 @@ record NodeReport(
                 .map(NodeReport::hasVote)
                 .orElse(true);
         String slow = Json.string(json, "slow");
+        Own own = Own.of(json);
         NodeStatus status = new NodeStatus(
                 endpoint,
                 id,
                 name.isEmpty() ? endpoint.toString() : name,
                 votes,
                 true,
-                memory(json),
+                own.halted().isEmpty() ? memory(json) : NodeStatus.HALTED,
                 Json.string(json, "role").toLowerCase(Locale.ROOT),
                 Json.number(json, "term"),
                 Json.number(json, "commitIndex"),
@@ -135,7 +147,7 @@ record NodeReport(
                 members,
                 Json.isTrue(json, "parked"),
                 slow,
-                Own.of(json),
+                own,
                 Json.string(json, "unready"),
                 Json.isTrue(json, "joint"),
                 Protection.of(status.name(), json));

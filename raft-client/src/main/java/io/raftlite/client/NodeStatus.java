@@ -11,7 +11,8 @@ import java.net.URI;
  * @param voter whether it votes; true if unknown
  * @param reachable whether it has answered; if not, the numbers below are 0, except for the term of a leader that other
  *     nodes know
- * @param problem why it has not answered; if it has, why it accepts no new keys, at least from one client, or empty
+ * @param problem why it has not answered; if it has, {@code halted}, or why it accepts no new keys, at least from one
+ *     client, or empty
  * @param role {@code leader}, {@code follower}, {@code candidate} …, in lower case; {@code removed} if it runs, but is
  *     not a member any more. If it has not answered, the role that other nodes know, if the cluster takes commands
  *     although few members can be reached from here; else empty
@@ -49,6 +50,7 @@ public record NodeStatus(
     static final String LEFT_BEHIND = FOREIGN + "the one from before the recovery, ";
     static final String RECEIVES = "receives the snapshot of index ";
     static final String MEMORY_SCARCE = "memory nearly full";
+    static final String HALTED = "halted";
     private static final String WAITS = "does not vote yet: ";
 
     /** Creates the status of a node whose release is not known. */
@@ -143,6 +145,11 @@ public record NodeStatus(
         return problem.startsWith(FOREIGN);
     }
 
+    /** Returns whether it still reports its status, but has left the protocol after an error. */
+    public boolean isHalted() {
+        return reachable && problem.equals(HALTED);
+    }
+
     /** Returns whether it is known why it lacks entries. */
     boolean isCatchingUp() {
         return underWay.startsWith(RECEIVES) || underWay.startsWith(WAITS);
@@ -160,6 +167,6 @@ public record NodeStatus(
 
     /** Returns whether the node has answered that it is the leader. */
     public boolean isLeader() {
-        return reachable && role.equals(LEADER);
+        return reachable && !isHalted() && role.equals(LEADER);
     }
 }

@@ -466,4 +466,36 @@ class DiagnosisTest {
         assertThat(some.verdict()).contains("the quorum is at risk", "look at the processes of C");
         assertThat(some.tolerates()).isZero();
     }
+
+    private static NodeReport halted(String id) {
+        return node(id, "follower", ABC, ",\"leader\":null,\"halted\":\"no heap\"");
+    }
+
+    @Test
+    void halted_nodes_are_not_ok_and_do_not_count_for_the_quorum() {
+        assertThat(halted("A").status().problem()).isEqualTo("halted");
+        assertThat(findings(halted("A"), halted("B"), halted("C")))
+                .startsWith("the quorum is lost: 3 of 3 voters have halted")
+                .contains("C (http://C:1) has halted: no heap")
+                .doesNotContain("memory limit", "election", "recover");
+        assertThat(findings(node("A", "leader", ABC, ""), node("B", "follower", ABC, ""), halted("C")))
+                .contains("the quorum is at risk: 2 of 3 voters answer")
+                .contains("C (http://C:1) has halted: no heap")
+                .doesNotContain("does not follow");
+    }
+
+    @Test
+    void a_halted_node_of_release_1_1_is_recognized_and_one_that_drains_is_not_taken_for_it() {
+        String stops = ",\"unready\":\"the node is about to stop\"";
+
+        assertThat(node("C", "follower", ABC, stops + ",\"leader\":null")
+                        .status()
+                        .problem())
+                .isEqualTo("halted");
+        assertThat(node("C", "follower", ABC, stops).status().problem()).isEmpty();
+        assertThat(node("C", "follower", ABC, stops + ",\"leader\":null,\"halted\":null")
+                        .status()
+                        .problem())
+                .isEmpty();
+    }
 }

@@ -10,6 +10,7 @@ import io.raftlite.node.storage.DataDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -80,6 +81,14 @@ final class Ending {
     /** Returns why calls fail once the node is stopping; with the cause, if it has halted by itself. */
     RaftException reason() {
         return stopped.handle((nothing, cause) -> stopped(cause)).getNow(stopped(null));
+    }
+
+    /** Returns why the node has halted by itself, if it has. */
+    Optional<String> haltReason() {
+        return stopped.isCompletedExceptionally()
+                ? Optional.of(stopped.handle((nothing, cause) -> String.valueOf(cause))
+                        .join())
+                : Optional.empty();
     }
 
     /** @param cause why the node has halted; null if it was closed */

@@ -499,6 +499,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 engine.snapshotReport(),
                 engine.meters().slowness().explanation(System.nanoTime()),
                 engine.meters().taskFailures().explanation(System.nanoTime()),
+                ending.haltReason(),
                 security.protection(),
                 machineReport);
     }
@@ -575,7 +576,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Deprecated
     public String obstacle() {
         if (ending.isAsked()) {
-            return "the node is about to stop";
+            return ending.haltReason().isPresent() ? "the node has halted" : "the node is about to stop";
         }
         if (engine.watch().published().leader().isNone()) {
             return "the node has no leader";

@@ -134,6 +134,7 @@ class WrongUseTest {
         try (RaftNode halted = RaftNode.start(config, broken)) {
             CompletableFuture<Applied> last = halted.submit(ONE, new Origin.Anonymous());
             last.get(60, TimeUnit.SECONDS);
+            assertThat(halted.served().report().halted()).isEmpty();
             halted.halt(new AssertionError("as the test wants it"));
 
             assertThatThrownBy(() -> halted.stopped().get(60, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
@@ -148,6 +149,8 @@ class WrongUseTest {
                     .forEach(answer -> assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS))
                             .hasCauseInstanceOf(RaftException.NodeStopped.class)
                             .hasMessageContaining("as the test wants it"));
+            assertThat(halted.served().report().halted()).hasValue("java.lang.AssertionError: as the test wants it");
+            assertThat(halted.served().obstacle()).isEqualTo("the node has halted");
         }
     }
 

@@ -79,8 +79,10 @@ final class HealthCommand implements Callable<Integer> {
         try {
             // Nodes that were removed may still run.
             return context.admin().members().all().stream().allMatch(member -> status.nodes().stream()
-                    .anyMatch(node ->
-                            node.id().equals(member.id()) && node.reachable() && node.appliedIndex() >= committed));
+                    .anyMatch(node -> node.id().equals(member.id())
+                            && node.reachable()
+                            && !node.isHalted()
+                            && node.appliedIndex() >= committed));
         } catch (RaftClientException.Unavailable restarting) {
             return false;
         }

@@ -18,6 +18,7 @@ import java.util.OptionalLong;
  * @param peers the connections to the other members
  * @param slow why commands were slow within the last minute, if they were
  * @param failingTask how a task for the leader failed, if that happened several times within the last minute
+ * @param halted why the node has halted, if it has
  * @param protection who can use the node
  * @param machine the state machine's part of the status, if it has one
  */
@@ -32,6 +33,7 @@ public record NodeReport(
         SnapshotReport snapshot,
         Optional<String> slow,
         Optional<String> failingTask,
+        Optional<String> halted,
         Protection protection,
         Optional<MachineReport> machine) {
     /**

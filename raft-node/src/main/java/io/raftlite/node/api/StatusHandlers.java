@@ -67,6 +67,7 @@ public final class StatusHandlers {
                 report.machine().get().write(json);
             }
             writeSecurity(json, report.protection());
+            json.name("halted").value(report.halted().orElse(null));
             json.name("parked").value(status.parked());
             json.name("unready").value(obstacle.isEmpty() ? null : obstacle);
             json.name("joint").value(status.configuration().isJoint());
