@@ -2,6 +2,8 @@ package io.raftlite.replica;
 
 import io.raftlite.Clock;
 import io.raftlite.Entry;
+import io.raftlite.EntryId;
+import io.raftlite.Proposal;
 import io.raftlite.Raft;
 import io.raftlite.RaftException;
 import io.raftlite.SnapshotMeta;
@@ -9,6 +11,8 @@ import io.raftlite.Status;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Decides at the leader whether a command with an idempotency key enters the log.
@@ -19,32 +23,19 @@ import java.util.Map;
  *
  * <pre>
  *   log        k1 k2 ...                        k9 | k10 ...           k1 again?
- *              committed, the leader has them all  | under way
+ *              committed, the leader has them all  | in flight
  *   Sessions      k2 ...                        k9                     would apply it
  *   RecentKeys k1 k2 ...                        k9                     committed: answer it, do not append it
  * </pre>
  *
- * <p>A key that is under way may be of an entry that will be lost, and a new leader does not know which keys the entries
- * have that it took over from others. In both cases it decides when all that is in its log now is committed.
+ * <p>A new leader does not know which keys the entries have that it took over from others, so it judges no key before those
+ * are committed.
  */
 final class KeyGate {
-    enum Verdict {
-        /** It may be appended. */
-        NEW,
-        /** An entry with this key is committed. */
-        COMMITTED,
-        /** Nobody knows before {@link #certainAt} is committed. */
-        UNCERTAIN,
-        /** There is no room to remember another key. */
-        TOO_MANY
-    }
-
     /** Enough for 10,000 commands a second, as long as {@link RecentKeys} remembers them, in about 40 MB. */
     static final int MOST = 10_000 * (int) (RecentKeys.LONGEST_MILLIS / 1_000);
 
-    private static final int MOST_UNDER_WAY = 100_000;
     private static final int SHARE = 3;
-    private static final long IN_NO_LOG_YET = Long.MAX_VALUE;
     private static final long NO_TERM = -1;
 
     private final Raft raft;
@@ -65,13 +56,11 @@ final class KeyGate {
     /** The latest term in which this server has led. */
     private long term = NO_TERM;
 
-    /** What became of earlier keys is certain when everything up to here is known. */
-    private long certainIndex;
-    /** The keys that were let in since and are not known to be committed. */
-    private final Map<KeyPrint, UnderWay> underWay = new HashMap<>();
+    /** The index of the first entry of {@code term}. */
+    private long termStart;
 
-    /** @param index its entry is not above that */
-    private record UnderWay(long client, long index) {}
+    /** The keys that were proposed in {@code term}, and are neither refused nor known to be committed, with their clients. */
+    private final Map<KeyPrint, Long> inFlight = new HashMap<>();
 
     KeyGate(Raft raft, Clock clock, Proposals proposals) {
         this.raft = raft;
@@ -93,8 +82,8 @@ final class KeyGate {
                 if (Origin.Keyed.isOwned(entry.payload())) {
                     recent.noteOwned();
                 }
-                UnderWay asked = underWay.remove(key);
-                recent.add(key, entry.timeMillis(), asked == null ? Sender.NOBODY : asked.client);
+                Long client = inFlight.remove(key);
+                recent.add(key, entry.timeMillis(), client == null ? Sender.NOBODY : client);
             }
         }
         Entry first = entries.get(0);
@@ -137,11 +126,6 @@ final class KeyGate {
         return recent.copy();
     }
 
-    /** Returns the term of the last verdict. */
-    long term() {
-        return term;
-    }
-
     /** Returns a command's origin, with the other name of its key if only that one is known. */
     Origin named(Sender sender) {
         return sender.origin() instanceof Origin.Keyed key
@@ -154,65 +138,68 @@ final class KeyGate {
 
     private boolean isKnown(Origin.Keyed key) {
         KeyPrint print = KeyPrint.of(key);
-        return recent.has(print) || isUnderWay(print);
+        return recent.has(print) || inFlight.containsKey(print);
     }
 
-    private boolean isUnderWay(KeyPrint key) {
-        UnderWay asked = underWay.get(key);
-        return asked != null && asked.index > knownIndex;
+    /** Returns false while this server leads and does not know the keys of earlier leaders yet. */
+    boolean canJudge() {
+        return !leads() || knownIndex >= termStart;
     }
 
     /**
-     * Decides about a command. If it is new, it must be proposed.
+     * Proposes a command if its key is new and can be remembered; requires {@link #canJudge}. Otherwise returns the failure
+     * for the case that no result is stored for the key.
      *
      * @param client the one that it counts for, or {@link Sender#NOBODY}
      */
-    Verdict judge(Origin origin, long client) {
-        if (!(origin instanceof Origin.Keyed keyed) || !leads()) {
-            return Verdict.NEW;
-        }
-        if (underWay.size() >= MOST_UNDER_WAY) {
-            // The core has refused most of them.
-            startOver();
-        }
-        if (knownIndex < certainIndex) {
-            return Verdict.UNCERTAIN;
+    Optional<RaftException> propose(
+            Origin.Keyed keyed, long client, Proposal proposal, CompletableFuture<Applied> result) {
+        if (!leads()) {
+            // The core must refuse it now: if this server won an election in this turn, it would be appended unjudged.
+            proposals.add(proposal, result);
+            proposals.proposeNow();
+            return Optional.empty();
         }
         KeyPrint key = KeyPrint.of(keyed);
         if (recent.has(key)) {
-            return Verdict.COMMITTED;
+            return Optional.of(committed());
         }
-        if (isUnderWay(key)) {
-            return Verdict.UNCERTAIN;
+        if (isInLog(key)) {
+            return Optional.of(new RaftException.OutcomeUnknown(
+                    "a command with this idempotency key was in flight, and its result is not known; send it again"));
         }
         if (!hasRoom(client)) {
-            return Verdict.TOO_MANY;
+            return Optional.of(tooMany());
         }
-        underWay.put(key, new UnderWay(client, IN_NO_LOG_YET));
-        return Verdict.NEW;
+        inFlight.put(key, client);
+        proposals.add(proposal, result, () -> inFlight.remove(key));
+        return Optional.empty();
     }
 
-    /** Returns whether this server leads; another one refuses the command when it is proposed. */
+    private boolean isInLog(KeyPrint key) {
+        if (inFlight.containsKey(key)) {
+            // Its command may only be collected so far, and the core may refuse it.
+            proposals.proposeNow();
+        }
+        return inFlight.containsKey(key);
+    }
+
+    /** Returns whether this server leads, and begins anew in each term. */
     private boolean leads() {
         if (!raft.leadsIn(term)) {
+            inFlight.clear();
             Status status = raft.status();
             if (!status.isLeader()) {
                 return false;
             }
             term = status.term();
-            startOver();
+            // Without any entry, the log has been compacted up to its end.
+            termStart = raft.termStarts(1).stream()
+                    .mapToLong(EntryId::index)
+                    .findFirst()
+                    .orElse(status.lastIndex());
         }
         return true;
-    }
-
-    private void startOver() {
-        certainIndex = lastIndex();
-        underWay.clear();
-    }
-
-    private long lastIndex() {
-        proposals.proposeNow();
-        return raft.status().lastIndex();
     }
 
     private boolean hasRoom(long client) {
@@ -236,24 +223,14 @@ final class KeyGate {
         return knownMillis + (clock.nanoTime() - knownNanos) / 1_000_000;
     }
 
-    /** Returns the index at which a command can be decided that is uncertain now: the last one in the log. */
-    long certainAt(Origin origin) {
-        long last = lastIndex();
-        if (origin instanceof Origin.Keyed keyed) {
-            underWay.computeIfPresent(
-                    KeyPrint.of(keyed), (key, asked) -> new UnderWay(asked.client, Math.min(asked.index, last)));
-        }
-        return last;
-    }
-
     /** Returns why a command is not done whose key is known, but not its answer. */
-    static RaftException committed() {
+    private static RaftException committed() {
         return new RaftException.Rejected(
                 RaftException.Rejected.Reason.ALREADY_SEEN,
                 "a command with this idempotency key was applied, and its answer is no longer stored");
     }
 
-    static RaftException tooMany() {
+    private static RaftException tooMany() {
         return new RaftException.Overloaded(
                 "there is no room to remember another idempotency key of this client for the promised time; use a session;"
                         + " nothing was done");

@@ -8,6 +8,7 @@ import io.raftlite.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands that will be proposed together next, and the futures that wait for them.
@@ -39,6 +40,7 @@ final class Proposals {
     private final Requests requests;
     private final List<Proposal> gathered = new ArrayList<>();
     private final List<CompletableFuture<Applied>> answers = new ArrayList<>();
+    private final List<Runnable> refusalListeners = new ArrayList<>();
     private long bytes;
 
     private long proposedNanos;
@@ -66,9 +68,25 @@ final class Proposals {
     }
 
     void add(Proposal proposal, CompletableFuture<Applied> answer) {
+        add(proposal, answer, null);
+    }
+
+    /** @param ifRefused runs as soon as the core has refused the command */
+    void add(Proposal proposal, CompletableFuture<Applied> answer, @Nullable Runnable ifRefused) {
+        // The core refuses an oversized command alone. Without one, it appends a batch entirely or not at all.
+        boolean goesAlone = proposal.payloadBytes() > config.maxCommandBytes();
+        if (goesAlone) {
+            proposeNow();
+        }
         gathered.add(proposal);
         answers.add(answer);
         bytes += proposal.payloadBytes() + Entry.OVERHEAD_BYTES;
+        if (ifRefused != null) {
+            refusalListeners.add(ifRefused);
+        }
+        if (goesAlone) {
+            proposeNow();
+        }
     }
 
     /** Ends a turn: proposes the collected commands, unless they should wait for the end of a round. */
@@ -92,7 +110,11 @@ final class Proposals {
             measuredRequest = requests.nextId() - 1;
             measuredSinceNanos = now;
         }
+        long lastIndex = refusalListeners.isEmpty() ? 0 : raft.status().lastIndex();
         raft.propose(first, gathered);
+        if (!refusalListeners.isEmpty() && raft.status().lastIndex() == lastIndex) {
+            refusalListeners.forEach(Runnable::run);
+        }
         clear();
     }
 
@@ -126,6 +148,7 @@ final class Proposals {
     private void clear() {
         gathered.clear();
         answers.clear();
+        refusalListeners.clear();
         bytes = 0;
     }
 }

@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,6 @@ public final class Replica {
     private final Clock clock;
     private final Storage storage;
     private final SnapshotFetcher fetcher;
-    private final StateMachine machine;
     private final SnapshotTaker snapshots;
     private final Workers workers;
     private final CommitNarrator commits;
@@ -71,6 +70,7 @@ public final class Replica {
     private final LoadCheck loads = new LoadCheck();
     private final Proposals proposals;
     private final KeyGate keys;
+    private final Intake intake;
     private @Nullable Throwable halted;
 
     /**
@@ -91,7 +91,6 @@ public final class Replica {
         this.clock = clock;
         this.storage = storage;
         this.fetcher = fetcher;
-        this.machine = machine;
         this.snapshots = new SnapshotTaker(config, raft, storage);
         this.workers = new Workers(
                 fact -> workers.loop().execute(() -> calls.run(fact)),
@@ -99,6 +98,7 @@ public final class Replica {
                 workers.completer());
         this.proposals = new Proposals(config, raft, clock, requests);
         this.keys = new KeyGate(raft, clock, proposals);
+        this.intake = new Intake(config, raft, clock, machine, keys, proposals, requests, completions);
         this.commits = new CommitNarrator(config.name(), config.hidesCommands(), clock, raft::status);
         this.queue = new ApplyQueue(
                 config,
@@ -172,7 +172,7 @@ public final class Replica {
 
     /**
      * Submits a command, whose bytes must not change until it is answered. A repeated command of the same origin gets
-     * its first answer, and is not applied again.
+     * its first answer, and is not applied again. Commands enter the log in the order of these calls, whatever their origins.
      *
      * <p>An idempotency key is remembered for two minutes at least. If there is no room for another one, a new command
      * with a key is {@linkplain RaftException.Overloaded refused}.
@@ -200,7 +200,7 @@ public final class Replica {
      * @param sender runs on the thread of this call, or of a later turn
      */
     public void submit(ByteBuffer command, Supplier<Sender> sender, CompletableFuture<Applied> answer) {
-        ifAccepted(answer, () -> propose(command, sender, answer));
+        ifAccepted(answer, () -> intake.submit(new Intake.Submission(command, sender, Optional::empty, answer)));
     }
 
     /**
@@ -214,50 +214,6 @@ public final class Replica {
     /** Returns whether this server has led the cluster since its first entry, so no other one has written to the log. */
     public boolean isFounder() {
         return keys.isFounder();
-    }
-
-    private void propose(ByteBuffer command, Supplier<Sender> asked, CompletableFuture<Applied> answer) {
-        Sender sender = asked.get();
-        Origin origin = keys.named(sender);
-        try {
-            machine.validate(command.slice().asReadOnlyBuffer());
-        } catch (RaftException refusal) {
-            refuse(command, origin, keys.reason(origin, refusal), answer);
-            return;
-        } catch (RuntimeException | Error invalid) {
-            completions.fail(answer, rejected(invalid));
-            return;
-        }
-        switch (keys.judge(origin, sender.client())) {
-            case NEW -> proposals.add(origin.proposal(command), answer);
-            case COMMITTED -> refuse(command, origin, KeyGate.committed(), answer);
-            case TOO_MANY -> refuse(command, origin, KeyGate.tooMany(), answer);
-            case UNCERTAIN -> proposeLater(command, asked, keys.certainAt(origin), answer);
-        }
-    }
-
-    /** Proposes a command when the state machine has everything up to {@code last}, but in no later term. */
-    private void proposeLater(
-            ByteBuffer command, Supplier<Sender> sender, long last, CompletableFuture<Applied> answer) {
-        long term = keys.term();
-        CompletableFuture<Applied> reached = new CompletableFuture<>();
-        Requests.Question nothing = (applier, unused) -> new Applied(ByteBuffer.allocate(0), last, term);
-        // The answer is an open request too, so that it gets its end if this replica halts or the time is over.
-        long id = requests.add(answer, nothing, last, deadlineNanos()).id();
-        queue.read(last, requests.add(reached, nothing, last, deadlineNanos()));
-        var unused = reached.thenRun(() -> workers.loop().execute(() -> {
-            if (requests.remove(id) != null) {
-                accept(answer, () -> proposeIn(term, command, sender, answer));
-            }
-        }));
-    }
-
-    private void proposeIn(long term, ByteBuffer command, Supplier<Sender> sender, CompletableFuture<Applied> answer) {
-        if (raft.leadsIn(term)) {
-            propose(command, sender, answer);
-        } else {
-            completions.fail(answer, new RaftException.NotLeader(raft.status().leader()));
-        }
     }
 
     /** Returns the refusal of a request on which the state machine failed without changing its state. */
@@ -275,36 +231,6 @@ public final class Replica {
         if (failure instanceof VirtualMachineError fatal && !(failure instanceof StackOverflowError)) {
             throw fatal;
         }
-    }
-
-    /**
-     * Refuses a command temporarily, unless it was applied before: then it gets its first answer. If it is in the
-     * leader's log and may still be applied, the answer waits for that, but for no other entry, because a full disk may
-     * block everything uncommitted.
-     */
-    private void refuse(ByteBuffer command, Origin origin, RaftException refusal, CompletableFuture<Applied> answer) {
-        if (origin instanceof Origin.Anonymous) {
-            completions.fail(answer, refusal);
-        } else if (!raft.status().isLeader()) {
-            completions.fail(answer, new RaftException.NotLeader(raft.status().leader()));
-        } else {
-            proposals.proposeNow();
-            long before = raft.lastUncommitted(isOf(origin));
-            Requests.Question question = (applier, term) -> applier.recall(origin, command, refusal);
-            raft.read(requests.add(answer, question, before, deadlineNanos()).id());
-        }
-    }
-
-    /** Returns whether an entry has a command of this origin; compares the beginning of the payload. */
-    private static Predicate<Entry> isOf(Origin origin) {
-        Proposal alike = origin.proposal(ByteBuffer.allocate(0));
-        // The number up to which the client has seen answers may have increased since.
-        int bytes = origin instanceof Origin.InSession ? 2 * Long.BYTES : alike.payloadBytes();
-        ByteBuffer head = alike.head().slice(0, bytes);
-        return entry -> {
-            int difference = entry.type() == alike.type() ? entry.payload().mismatch(head) : 0;
-            return difference < 0 || difference >= bytes;
-        };
     }
 
     /** Opens a session that any client may use; its id is the index of the answer. */
@@ -353,15 +279,41 @@ public final class Replica {
      * later leader, or never.
      */
     public void submitIn(long term, ByteBuffer command, Origin origin, CompletableFuture<Applied> answer) {
-        if (raft.leadsIn(term)) {
-            // Collected commands never move to another term: to lead again, a server needs a durable vote of its own.
-            // That write is handed out by a flush, which first refuses the collected commands.
-            submit(command, origin, answer);
-        } else {
-            ifAccepted(
-                    answer,
-                    () -> completions.fail(
-                            answer, new RaftException.NotLeader(raft.status().leader())));
+        submitIf(term, () -> true, command, origin, answer);
+    }
+
+    /**
+     * Submits a command like {@link #submitIn}, if {@code condition} holds immediately before the command gets its position
+     * in the log. If not, it fails with {@link RaftException.Rejected} and the reason {@code CONFLICT}.
+     *
+     * @param condition runs at most once, in this call or in a later turn; it must not call the replica
+     */
+    public void submitIf(
+            long term,
+            BooleanSupplier condition,
+            ByteBuffer command,
+            Origin origin,
+            CompletableFuture<Applied> answer) {
+        // Collected commands never move to another term: to lead again, a server needs a durable vote of its own.
+        // That write is handed out by a flush, which first refuses the collected commands.
+        Supplier<Optional<RaftException>> precondition = () -> raft.leadsIn(term)
+                ? refusal(condition)
+                : Optional.of(new RaftException.NotLeader(raft.status().leader()));
+        ifAccepted(
+                answer,
+                () -> intake.submit(new Intake.Submission(command, () -> new Sender(origin), precondition, answer)));
+    }
+
+    /** An exception in the condition must not break the replica. */
+    private static Optional<RaftException> refusal(BooleanSupplier condition) {
+        try {
+            return condition.getAsBoolean()
+                    ? Optional.empty()
+                    : Optional.of(new RaftException.Rejected(
+                            RaftException.Rejected.Reason.CONFLICT,
+                            "the condition for this command does not hold; nothing was done"));
+        } catch (RuntimeException | Error failure) {
+            return Optional.of(new RaftException.Rejected("the condition for this command failed: " + failure));
         }
     }
 
@@ -422,7 +374,7 @@ public final class Replica {
     }
 
     private void accept(CompletableFuture<Applied> answer, Runnable request) {
-        int open = requests.size() + proposals.size() + snapshots.waiting();
+        int open = requests.size() + intake.size() + proposals.size() + snapshots.waiting();
         if (halted != null) {
             completions.fail(answer, stopped(halted.getMessage()));
         } else if (open >= config.maxOpenRequests()) {
@@ -448,6 +400,7 @@ public final class Replica {
         raft.tick();
         long now = clock.nanoTime();
         commits.tick(now);
+        intake.expire(now);
         Requests.Open oldest = requests.oldest();
         while (oldest != null && oldest.deadlineNanos() <= now) {
             requests.remove(oldest.id());
@@ -470,6 +423,7 @@ public final class Replica {
     }
 
     private void handOut() {
+        intake.resume();
         proposals.propose();
         Ready ready = raft.ready();
         ready.results().forEach(this::take);
@@ -540,7 +494,7 @@ public final class Replica {
             return Long.MAX_VALUE;
         }
         Requests.Open oldest = requests.oldest();
-        long expiry = oldest == null ? Long.MAX_VALUE : oldest.deadlineNanos();
+        long expiry = Math.min(intake.deadlineNanos(), oldest == null ? Long.MAX_VALUE : oldest.deadlineNanos());
         return Math.min(raft.nextDeadlineNanos(), Math.min(expiry, commits.deadlineNanos()));
     }
 
@@ -579,6 +533,7 @@ public final class Replica {
             RaftException stopped = stopped(cause.getMessage());
             requests.removeAll().forEach(request -> completions.fail(request.answer(), stopped));
             proposals.removeAll().forEach(answer -> completions.fail(answer, stopped));
+            intake.removeAll().forEach(answer -> completions.fail(answer, stopped));
             snapshots.removeAll().forEach(answer -> completions.fail(answer, stopped));
         }
     }

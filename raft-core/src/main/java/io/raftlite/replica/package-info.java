@@ -9,6 +9,7 @@
  *   {@link SnapshotFetcher}    downloads a snapshot from another member
  * A command on its way
  *   {@link Requests}           the open requests, with their deadlines
+ *   {@link Intake}             decides about submitted commands, in their order
  *   {@link Proposals}          collects the commands that are proposed together
  *   {@link Sender}             where it comes from
  *   {@link KeyGate}            refuses a command whose idempotency key may be forgotten

@@ -168,9 +168,6 @@ class KeyGateTest {
         var unused = alone.submit(new Origin.Keyed("k"), "k");
         CompletableFuture<Applied> again = alone.submit(new Origin.Keyed("k"), "k");
         alone.runLoop();
-        while (!alone.applier.isEmpty()) {
-            alone.applier.remove().run();
-        }
 
         alone.replica.stop("the loop takes no more turns");
 

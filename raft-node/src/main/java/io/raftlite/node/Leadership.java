@@ -3,16 +3,13 @@ package io.raftlite.node;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlite.RaftException;
-import io.raftlite.Status;
 import io.raftlite.node.backup.RestoreCommand;
 import io.raftlite.node.calls.AnswerRelay;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import io.raftlite.typed.TypedMachine;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -36,14 +33,11 @@ public final class Leadership {
 
     private final long term;
     private final ReplicaCalls calls;
-    private final Executor background;
     private volatile boolean isOver;
 
-    /** @param background runs the callbacks of refused commands */
-    Leadership(long term, ReplicaCalls calls, Executor background) {
+    Leadership(long term, ReplicaCalls calls) {
         this.term = term;
         this.calls = calls;
-        this.background = background;
     }
 
     /**
@@ -82,7 +76,7 @@ public final class Leadership {
      * everything that {@code validate} has accepted, and before all later commands. If not, nothing is done, and the
      * result is {@link RaftException.Rejected} with the reason {@code CONFLICT}.
      *
-     * @param condition runs on the protocol's thread, so it must neither block nor take long
+     * @param condition runs at most once, on the protocol's thread, so it must neither block nor take long
      */
     public CompletableFuture<Applied> submitIf(BooleanSupplier condition, ByteBuffer command, Origin origin) {
         if (RestoreCommand.isReserved(command.duplicate())) {
@@ -93,35 +87,8 @@ public final class Leadership {
                 .flip();
         requireNonNull(condition, "condition");
         requireNonNull(origin, "origin");
-        return calls.make((replica, answer) -> {
-            Optional<RaftException> refusal = refusal(condition);
-            // A node that no longer leads answers with that, whatever the condition says.
-            if (refusal.isEmpty() || !isOf(replica.status())) {
-                replica.submitIn(term, copy, origin, new AnswerRelay(answer));
-            } else {
-                // Callbacks must not run on the protocol's thread.
-                var unused = CompletableFuture.runAsync(() -> answer.completeExceptionally(refusal.get()), background);
-            }
-        });
-    }
-
-    /** An exception in the condition must not end the protocol's thread. */
-    private static Optional<RaftException> refusal(BooleanSupplier condition) {
-        try {
-            return condition.getAsBoolean() ? Optional.empty() : Optional.of(conflict());
-        } catch (RuntimeException | Error failure) {
-            return Optional.of(new RaftException.Rejected("the condition for this command failed: " + failure));
-        }
-    }
-
-    private boolean isOf(Status status) {
-        return status.isLeader() && status.term() == term;
-    }
-
-    private static RaftException conflict() {
-        return new RaftException.Rejected(
-                RaftException.Rejected.Reason.CONFLICT,
-                "the condition for this command does not hold; nothing was done");
+        return calls.make(
+                (replica, answer) -> replica.submitIf(term, condition, copy, origin, new AnswerRelay(answer)));
     }
 
     /** Called when this node no longer leads, begins to transfer leadership, or is closed. */

@@ -20,7 +20,6 @@ final class Reactions {
 
     private final String node;
     private final ReplicaCalls calls;
-    private final Executor background;
     private final TaskFailures failures;
     private final boolean rests;
     private final List<Reaction> listeners = new CopyOnWriteArrayList<>();
@@ -33,7 +32,6 @@ final class Reactions {
     private long firstIndex;
 
     /**
-     * @param background runs callbacks that must not run on the protocol's thread
      * @param rests whether threads end while nothing changes, because the process has many nodes
      */
     Reactions(
@@ -46,7 +44,6 @@ final class Reactions {
         this.node = node;
         this.latest = initial;
         this.calls = calls;
-        this.background = background;
         this.failures = failures;
         this.rests = rests;
     }
@@ -86,7 +83,7 @@ final class Reactions {
         // The last entry of a leader's log is of its own term: when that is applied, so is everything committed before.
         boolean mayBegin = takesTasks && (current == null || current.isOver());
         if (term != NONE && mayBegin && status.appliedIndex() >= firstIndex) {
-            leadership = new Leadership(term, calls, background);
+            leadership = new Leadership(term, calls);
             tasks.forEach(LeaderTask::wake);
         }
     }

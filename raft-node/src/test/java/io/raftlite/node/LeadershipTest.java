@@ -74,7 +74,7 @@ class LeadershipTest {
     }
 
     private Leadership leadership(long term) {
-        return new Leadership(term, this::call, applier);
+        return new Leadership(term, this::call);
     }
 
     @Test

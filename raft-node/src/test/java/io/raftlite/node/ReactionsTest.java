@@ -216,8 +216,8 @@ class ReactionsTest {
     @Test
     void a_run_never_joins_the_last_though_leadership_changes_while_a_task_looks_who_leads() throws Exception {
         ReplicaCalls none = call -> CompletableFuture.failedFuture(new IllegalStateException());
-        Leadership first = new Leadership(5, none, Runnable::run);
-        Leadership second = new Leadership(7, none, Runnable::run);
+        Leadership first = new Leadership(5, none);
+        Leadership second = new Leadership(7, none);
         AtomicReference<Leadership> latest = new AtomicReference<>(first);
         LeaderTask task = new LeaderTask(
                 "test",
