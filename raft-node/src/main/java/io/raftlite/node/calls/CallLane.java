@@ -31,6 +31,8 @@ final class CallLane implements AutoCloseable {
     private static final long MAX_OPEN_BYTES =
             Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
     private static final Duration PAUSE = Duration.ofMillis(50);
+    /** A session that was used within this time has not expired, unless 10,000 others were used since. */
+    private static final long IDLE_SESSION_NANOS = Duration.ofSeconds(10).toNanos();
     /** Calls that are late at almost the same time are ended together. */
     private static final long GRAIN_NANOS = 1_000_000;
     /** How many steps in a row a calling thread takes for the lane. */
@@ -73,6 +75,11 @@ final class CallLane implements AutoCloseable {
     private long openBytes;
     private long last;
     private @Nullable CommandSession session;
+    /** When a response last showed that the cluster knows the session. */
+    private long sessionConfirmedNanos;
+    /** The command in flight that finds out whether an idle session has expired. */
+    private @Nullable CallAttempts probe;
+
     private @Nullable NodeId failed;
     private int underWay;
     private boolean isOpening;
@@ -114,7 +121,12 @@ final class CallLane implements AutoCloseable {
                 return CompletableFuture.failedFuture(refusal.get());
             }
             attempts = open(call, isOnce, CallAttempts.AFTER_NONE, new NodeFuture<>(answering));
-            isDirect = waiting.isEmpty() && !isHandingOut && kind.isHere(site.status()) && isReady(attempts);
+            Status status = site.status();
+            isDirect = waiting.isEmpty()
+                    && !isHandingOut
+                    && kind.isHere(status)
+                    && !awaitsTransfer(attempts, status)
+                    && isReady(attempts);
             if (!isDirect) {
                 enqueue(attempts);
             }
@@ -207,19 +219,41 @@ final class CallLane implements AutoCloseable {
         open.remove(attempts);
         openBytes -= attempts.call().sizeBytes();
         attempts.end();
+        probe = attempts == probe ? null : probe;
         return hasWaiting && dequeue(attempts);
     }
 
-    /** Returns whether a call can be sent now; gives a command of this node its number. */
+    /**
+     * Returns whether a call is a command that this node would refuse, because it transfers leadership. If the transfer then
+     * failed, the next command could be accepted before this one is retried.
+     */
+    private static boolean awaitsTransfer(CallAttempts attempts, Status status) {
+        return attempts.call() instanceof Call.Submit
+                && !status.transferTarget().isNone();
+    }
+
+    /**
+     * Returns whether a call can be sent now; gives a command of this node its number.
+     *
+     * <p>The first command of an idle session goes alone. If the session has expired, that command is retried in a new one,
+     * and a later command with an idempotency key would have been applied before it.
+     */
     private boolean isReady(CallAttempts attempts) {
-        if (!attempts.needsNumber()) {
-            return true;
-        }
         CommandSession present = session;
-        if (present == null || !present.hasRoom()) {
+        if (probe != null) {
             return false;
         }
-        attempts.number(present);
+        if (attempts.needsNumber()) {
+            if (present == null || !present.hasRoom()) {
+                return false;
+            }
+            attempts.number(present);
+        }
+        if (present != null
+                && attempts.session() == present
+                && site.nanoTime() - sessionConfirmedNanos > IDLE_SESSION_NANOS) {
+            probe = attempts;
+        }
         return true;
     }
 
@@ -241,7 +275,7 @@ final class CallLane implements AutoCloseable {
         }
         Status status = site.status();
         NodeId leader = status.leader();
-        NodeId avoided = failed;
+        NodeId avoided = failed == null && awaitsTransfer(waiting.firstEntry().getValue(), status) ? leader : failed;
         if (avoided != null || leader.isNone()) {
             failed = null;
             isPausing = true;
@@ -335,6 +369,10 @@ final class CallLane implements AutoCloseable {
             if (attempts.isOver()) {
                 return () -> {};
             }
+            probe = attempts == probe ? null : probe;
+            if (applied != null && session != null && attempts.session() == session) {
+                sessionConfirmedNanos = site.nanoTime();
+            }
             if (applied == null) {
                 RaftException cause = Calls.reason(failure == null ? new IllegalStateException() : failure);
                 if (isExpired(cause) && attempts.session() == session) {
@@ -376,6 +414,7 @@ final class CallLane implements AutoCloseable {
                 isOpening = false;
                 if (opened != null) {
                     session = new CommandSession(opened.index());
+                    sessionConfirmedNanos = site.nanoTime();
                 } else if (!(reason instanceof RaftException.NotLeader)
                         && !(reason instanceof RaftException.OutcomeUnknown)) {
                     refused = waiting.values().stream()

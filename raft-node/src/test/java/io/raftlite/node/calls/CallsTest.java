@@ -285,6 +285,52 @@ class CallsTest {
     }
 
     @Test
+    void a_command_with_a_key_does_not_overtake_one_whose_idle_session_has_expired() {
+        openSession(SELF);
+        site.passTime(Duration.ofHours(2));
+        send("x");
+        var unused = calls.submit(bytes("y"), new Origin.Keyed("k"));
+
+        site.next().fail(new Rejected(Rejected.Reason.SESSION_EXPIRED, "gone"));
+        site.passTime(PAUSE);
+
+        Asked opening = site.next();
+        assertThat(opening.texts()).containsExactly("Register");
+        opening.answer(20);
+        assertThat(site.next().texts()).containsExactly("x@20/1/0");
+        assertThat(site.next().texts()).containsExactly("y");
+    }
+
+    @Test
+    void commands_are_pipelined_again_when_an_idle_session_has_proved_alive() {
+        openSession(B);
+        site.passTime(Duration.ofMinutes(1));
+        send("x");
+        send("y");
+        send("z");
+
+        site.next().answer(9);
+
+        assertThat(site.next().texts()).containsExactly("y@7/3/2", "z@7/4/2");
+    }
+
+    @Test
+    void a_command_does_not_overtake_one_that_was_refused_during_a_transfer_that_fails() {
+        openSession(SELF);
+        site.transferTo(B);
+        send("x");
+        site.passTime(PAUSE);
+        assertThat(site.isQuiet()).isTrue();
+
+        site.transferTo(NodeId.NONE);
+        send("y");
+        site.passTime(PAUSE);
+
+        assertThat(site.next().texts()).containsExactly("x@7/2/1");
+        assertThat(site.next().texts()).containsExactly("y@7/3/1");
+    }
+
+    @Test
     void an_expired_session_leaves_open_what_became_of_a_lost_attempt() {
         openSession(B);
         CompletableFuture<Applied> answer = submit("x");

@@ -56,12 +56,18 @@ public final class FakeCallSite implements CallSite {
     private final List<Waiter> waiters = new ArrayList<>();
     private final List<Task> tasks = new ArrayList<>();
     private NodeId leader = NodeId.NONE;
+    private NodeId transferTarget = NodeId.NONE;
     private long now;
 
     /** Makes a node the leader. */
     void lead(NodeId next) {
         leader = next;
         passTime(Duration.ZERO);
+    }
+
+    /** Begins a transfer of leadership, or ends it with {@link NodeId#NONE}. */
+    void transferTo(NodeId target) {
+        transferTarget = target;
     }
 
     /** Advances the time, and runs what is due. */
@@ -115,11 +121,15 @@ public final class FakeCallSite implements CallSite {
     @Override
     public Status status() {
         Status.RoleName role = leader.equals(SELF) ? Status.RoleName.LEADER : Status.RoleName.FOLLOWER;
-        return status(SELF, role, leader);
+        return status(SELF, role, leader, transferTarget);
     }
 
     /** Returns the status of a server that knows nothing but its leader. */
     public static Status status(NodeId self, Status.RoleName role, NodeId leader) {
+        return status(self, role, leader, NodeId.NONE);
+    }
+
+    private static Status status(NodeId self, Status.RoleName role, NodeId leader, NodeId transferTarget) {
         return new Status(
                 self,
                 role,
@@ -134,7 +144,7 @@ public final class FakeCallSite implements CallSite {
                 0,
                 EntryId.ZERO,
                 1,
-                NodeId.NONE,
+                transferTarget,
                 false,
                 0,
                 List.of());
