@@ -32,6 +32,9 @@ import javax.net.ssl.X509TrustManager;
  * once. If no attempt gets an answer, the future fails with {@link RaftClientException.OutcomeUnknown}; without
  * sessions, it fails after the first attempt that may have reached a node.
  *
+ * <p>Commands that are in flight together may be applied in any order, with or without idempotency keys. Wait for the result
+ * of a command before you send one that depends on it, or put both into a {@link Transaction}.
+ *
  * <p>A session expires after an idle hour, and when another cluster takes the place of this one. The client then logs a warning and opens another one ({@link
  * #expiredSessions()}, {@link Builder#onSessionExpired}). Commands with an unknown outcome are not sent again.
  *
