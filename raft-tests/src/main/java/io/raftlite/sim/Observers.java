@@ -1,15 +1,20 @@
 package io.raftlite.sim;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Passes events to several observers, in order. */
 final class Observers {
     private final List<Observer> all;
 
     Observers(Observer... all) {
-        this.all = Stream.of(all).filter(one -> one != Observer.NONE).toList();
+        this.all = new ArrayList<>(List.of(all));
+        this.all.removeIf(one -> one == Observer.NONE);
+    }
+
+    void add(Observer observer) {
+        all.add(observer);
     }
 
     void tell(Consumer<Observer> event) {

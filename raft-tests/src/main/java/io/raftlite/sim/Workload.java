@@ -19,6 +19,8 @@ import java.util.Optional;
  * <p>Stale reads are not part of that. They must reflect the index that the client requires, and, like every read, the
  * state at the index that they return. The {@link SafetyChecker} checks that this index is committed, and never falls
  * within a process.
+ *
+ * <p>A {@link PipelineClient} checks the order of pipelined commands.
  */
 final class Workload {
     static final List<String> COUNTERS = List.of("n", "m");
@@ -41,6 +43,7 @@ final class Workload {
             clients.add(new SimClient(world, this, new Lots(seed, "client " + client), client));
         }
         clients.forEach(SimClient::start);
+        new PipelineClient(world, new Lots(seed, "pipeline"), this::pace).start();
     }
 
     ClientPace pace() {

@@ -104,6 +104,12 @@ final class LogMutants {
                         "return Optional.empty();",
                         "exactly once"),
                 simulated(
+                        "a command overtakes one that waits with a key",
+                        "replica/Intake.java",
+                        "if (canDecide && waiting.isEmpty()) {",
+                        "if (canDecide) {",
+                        "order of commands"),
+                simulated(
                         "sessions are no part of a snapshot",
                         "replica/Applier.java",
                         "sessions = Sessions.readFrom(in, recent);",
