@@ -11,6 +11,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.JsonBody;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
@@ -170,7 +171,7 @@ public final class AdminHandlers {
 
     /** Never forwarded: members that have the same data give the same answer. */
     CompletableFuture<Answer> digest(ApiRequest request) {
-        long index = request.number("index", node.status().appliedIndex(), 0, EntryId.MAX);
+        long index = request.number(Parameter.INDEX, node.status().appliedIndex(), 0, EntryId.MAX);
         return gateway.readHere(() -> node.digest(index)
                 .thenApply(sha256 -> Answer.json(json -> {
                     json.name("index").value(index);
@@ -187,7 +188,7 @@ public final class AdminHandlers {
 
     /** Only the state machine knows whether it holds data, so every restore needs the confirmation. */
     Optional<Answer> refusalToRestore(ApiRequest request) {
-        return request.has("force")
+        return request.has(Parameter.FORCE)
                 ? Optional.empty()
                 : Optional.of(Problem.NOT_EMPTY.answer(
                         "a restore replaces the whole state of the cluster; confirm with force=true", members));

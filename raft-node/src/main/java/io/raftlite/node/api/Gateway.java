@@ -5,6 +5,7 @@ import io.raftlite.Status;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import java.net.URI;
 import java.time.Duration;
@@ -40,7 +41,7 @@ public final class Gateway {
     /** Carries out a request that needs the leader, or sends the client there if it asks for that. */
     public CompletableFuture<Answer> write(ApiRequest request, Supplier<CompletableFuture<Answer>> carryOut) {
         boolean isForwarded =
-                request.parameter("forward").filter("false"::equals).isEmpty();
+                request.parameter(Parameter.FORWARD).filter("false"::equals).isEmpty();
         return isForwarded
                 ? read(carryOut)
                 : withLeader(status -> status.isLeader() ? begin(carryOut) : done(elsewhere(request, status)));

@@ -5,6 +5,7 @@ import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Sender;
 import io.raftlite.node.http.WriteLog;
@@ -63,15 +64,15 @@ final class MachineHandlers {
     }
 
     private static Origin origin(ApiRequest request) {
-        if (request.parameter("session").isEmpty()
-                && request.parameter("sequence").isEmpty()
-                && request.parameter("seen").isEmpty()) {
+        if (request.parameter(Parameter.SESSION).isEmpty()
+                && request.parameter(Parameter.SEQUENCE).isEmpty()
+                && request.parameter(Parameter.SEEN).isEmpty()) {
             return request.origin();
         }
         return new Origin.InSession(
-                request.number("session", 0, 1, EntryId.MAX),
-                request.number("sequence", 0, 1, EntryId.MAX),
-                request.number("seen", 0, 0, EntryId.MAX));
+                request.number(Parameter.SESSION, 0, 1, EntryId.MAX),
+                request.number(Parameter.SEQUENCE, 0, 1, EntryId.MAX),
+                request.number(Parameter.SEEN, 0, 0, EntryId.MAX));
     }
 
     private static Answer answer(Applied applied) {

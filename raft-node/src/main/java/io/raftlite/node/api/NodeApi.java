@@ -7,6 +7,7 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Dashboard;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Route;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -64,22 +65,44 @@ public final class NodeApi implements HttpHandler {
         Collections.addAll(
                 routes,
                 new Route(Need.READ, "GET", "/", NodeApi::index),
-                new Route(Need.WRITE_ALL, "POST", MachineHandlers.SUBMIT, machine::submit),
-                new Route(Need.READ_ALL, "POST", MachineHandlers.READ, machine::read),
+                new Route(
+                        Need.WRITE_ALL,
+                        "POST",
+                        MachineHandlers.SUBMIT,
+                        machine::submit,
+                        Parameter.SESSION,
+                        Parameter.SEQUENCE,
+                        Parameter.SEEN,
+                        Parameter.FORWARD),
+                new Route(
+                        Need.READ_ALL,
+                        "POST",
+                        MachineHandlers.READ,
+                        machine::read,
+                        Parameter.CONSISTENCY,
+                        Parameter.MIN_INDEX),
                 new Route(Need.READ, "GET", "/api/v1/status", status::status),
                 new Route(Need.READ, "GET", "/api/v1/cluster", status::cluster),
-                new Route(Need.READ, "GET", "/api/v1/events", status::events),
+                new Route(
+                        Need.READ,
+                        "GET",
+                        "/api/v1/events",
+                        status::events,
+                        Parameter.NODES,
+                        Parameter.FROM,
+                        Parameter.LAST_EVENT_ID),
                 new Route(Need.READ, "GET", "/api/v1/members", admin::members),
-                new Route(Need.ADMIN, "POST", "/api/v1/members", admin::changeMembers),
-                new Route(Need.ADMIN, "POST", "/api/v1/transfer", admin::transfer),
-                new Route(Need.WRITE, "POST", "/api/v1/sessions", admin::register),
+                new Route(Need.ADMIN, "POST", "/api/v1/members", admin::changeMembers, Parameter.FORWARD),
+                new Route(Need.ADMIN, "POST", "/api/v1/transfer", admin::transfer, Parameter.FORWARD),
+                new Route(Need.WRITE, "POST", "/api/v1/sessions", admin::register, Parameter.FORWARD),
                 new Route(Need.ADMIN, "POST", "/api/v1/snapshot", admin::snapshot),
-                new Route(Need.READ_ALL, "GET", "/api/v1/digest", admin::digest),
+                new Route(Need.READ_ALL, "GET", "/api/v1/digest", admin::digest, Parameter.INDEX),
                 new Route(Need.ADMIN, "GET", "/api/v1/backup", admin::backup),
                 new Route(
                         Need.ADMIN,
                         "POST",
                         "/api/v1/restore",
+                        List.of(Parameter.FORCE),
                         Route.Intake.FILE,
                         admin::refusalToRestore,
                         admin::restore),

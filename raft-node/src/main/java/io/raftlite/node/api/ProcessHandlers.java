@@ -5,6 +5,7 @@ import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Route;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +28,7 @@ final class ProcessHandlers {
     List<Route> routes() {
         return List.of(
                 new Route(Need.ADMIN, "GET", "/api/v1/clients", this::clients),
-                new Route(Need.ADMIN, "GET", LOG, this::log),
+                new Route(Need.ADMIN, "GET", LOG, this::log, Parameter.AFTER_LINE),
                 new Route(Need.ADMIN, "POST", LOG, this::setLevel));
     }
 
@@ -67,7 +68,8 @@ final class ProcessHandlers {
     }
 
     private CompletableFuture<Answer> log(ApiRequest request) {
-        ProgramLog.Lines lines = ProgramReport.ofThisProcess().log().after(request.number("after", 0, 0, EntryId.MAX));
+        ProgramLog.Lines lines =
+                ProgramReport.ofThisProcess().log().after(request.number(Parameter.AFTER_LINE, 0, 0, EntryId.MAX));
         return CompletableFuture.completedFuture(Answer.json(json -> {
             json.name("last").value(lines.last());
             Diagnosis.writeLines(json.name("lines"), lines.lines());

@@ -6,6 +6,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import java.nio.ByteBuffer;
@@ -51,7 +52,7 @@ public final class Reads {
     /** Runs all queries of {@code reading}. */
     CompletableFuture<Answer> read(ApiRequest request, Function<Question, CompletableFuture<Answer>> reading) {
         Consistency consistency = request.consistency();
-        long minIndex = request.number("minIndex", 0, 0, EntryId.MAX);
+        long minIndex = request.number(Parameter.MIN_INDEX, 0, 0, EntryId.MAX);
         Question question = query -> node.calls().read(query.duplicate(), consistency, minIndex);
         Supplier<CompletableFuture<Answer>> read = () -> reading.apply(question)
                 .thenApply(answer ->

@@ -8,6 +8,7 @@ import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ClientCounts;
 import io.raftlite.node.http.EventStream;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.metrics.Meters;
 import java.util.concurrent.CompletableFuture;
@@ -81,12 +82,12 @@ public final class Feed implements AutoCloseable {
 
     /** Answers a request for the feed. */
     public CompletableFuture<Answer> answer(ApiRequest request) {
-        String nodes = request.parameter("nodes").orElse("all");
+        String nodes = request.parameter(Parameter.NODES).orElse("all");
         if (!nodes.equals("all") && !nodes.equals("one")) {
             throw new IllegalArgumentException("the parameter nodes=" + nodes + " must be all or one");
         }
-        String lastId = request.parameter(EventStream.LAST_EVENT_ID).orElse("");
-        long from = lastId.matches("\\d{1,16}") ? Long.parseLong(lastId) : request.number("from", 0, 0, MAX_ID);
+        String lastId = request.parameter(Parameter.LAST_EVENT_ID).orElse("");
+        long from = lastId.matches("\\d{1,16}") ? Long.parseLong(lastId) : request.number(Parameter.FROM, 0, 0, MAX_ID);
         Members members = new Members(node);
         String client = request.sender().rights().client();
         Answer answer;

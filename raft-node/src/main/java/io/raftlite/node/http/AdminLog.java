@@ -55,7 +55,8 @@ final class AdminLog {
         return request.sender()
                 + (request.forwarded() ? ", by way of another node" : "")
                 // The rest of the query is not logged, because it may contain a secret.
-                + ": " + request.method() + " " + exchange.getRequestPath() + (request.has("force") ? "?force" : "")
+                + ": " + request.method() + " " + exchange.getRequestPath()
+                + (request.has(Parameter.FORCE) ? "?force" : "")
                 + body(request) + ": " + (answer == null ? Problem.INTERNAL.code() : result(answer));
     }
 

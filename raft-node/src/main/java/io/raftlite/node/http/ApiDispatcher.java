@@ -15,12 +15,11 @@ import io.undertow.util.SameThreadExecutor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.regex.Pattern;
@@ -210,7 +209,7 @@ public final class ApiDispatcher implements HttpHandler {
 
     private Optional<Answer> refusal(HttpServerExchange exchange, Route route) {
         try {
-            return route.refusal().apply(request(exchange, new byte[0], Optional.empty()));
+            return route.refusal().apply(request(exchange, route, new byte[0], Optional.empty()));
         } catch (IllegalArgumentException wrong) {
             return Optional.of(Problem.ofWrong(wrong, host));
         }
@@ -219,7 +218,7 @@ public final class ApiDispatcher implements HttpHandler {
     private CompletableFuture<Answer> handle(
             HttpServerExchange exchange, Route route, byte[] body, Optional<Path> file) {
         try {
-            ApiRequest request = request(exchange, body, file);
+            ApiRequest request = request(exchange, route, body, file);
             CompletableFuture<Answer> answer = route.handler().apply(request);
             return route.need() == Need.ADMIN
                     ? answer.whenComplete((told, failure) -> adminLog.write(exchange, request, told))
@@ -290,27 +289,27 @@ public final class ApiDispatcher implements HttpHandler {
         }
     }
 
-    private ApiRequest request(HttpServerExchange exchange, byte[] body, Optional<Path> file) {
+    private ApiRequest request(HttpServerExchange exchange, Route route, byte[] body, Optional<Path> file) {
         requirePlainBody(header(exchange, Headers.CONTENT_ENCODING));
-        Map<String, String> parameters = new TreeMap<>();
-        for (Map.Entry<String, Deque<String>> parameter :
-                exchange.getQueryParameters().entrySet()) {
-            parameters.put(parameter.getKey(), parameter.getValue().getFirst());
-        }
+        QueryString query = QueryString.read(RequestPath.of(exchange), exchange.getQueryString(), route);
+        Map<Parameter, String> parameters = new HashMap<>(query.values());
         String lastEventId = header(exchange, LAST_EVENT_ID);
         if (!lastEventId.isEmpty()) {
-            parameters.put(EventStream.LAST_EVENT_ID, lastEventId);
+            parameters.put(Parameter.LAST_EVENT_ID, lastEventId);
         }
-        String query = exchange.getQueryString();
+        Condition condition = condition(exchange.getRequestHeaders());
+        if (!condition.isNone()) {
+            route.requireNotDropped(Parameter.CONDITION);
+        }
         return new ApiRequest(
                 exchange.getRequestMethod().toString(),
-                RequestPath.of(exchange) + (query.isEmpty() ? "" : "?" + query),
+                query.pathAndQuery(),
                 parameters,
                 ByteBuffer.wrap(body),
                 file,
                 mediaType(header(exchange, Headers.CONTENT_TYPE)),
                 header(exchange, IDEMPOTENCY_KEY),
-                condition(exchange.getRequestHeaders()),
+                condition,
                 exchange.getRequestHeaders().contains(ApiRequest.FORWARDED),
                 header(exchange, Headers.ACCEPT),
                 Sender.of(exchange).at(exchange));

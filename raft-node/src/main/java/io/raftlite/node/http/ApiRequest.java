@@ -7,19 +7,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
  * An HTTP request to the API. A path or query that is not valid UTF-8 after decoding is refused: with replacement
  * characters it would name another key.
  *
- * @param pathAndQuery as sent by the client
- * @param parameters the decoded parameters of the path and the query, and {@link EventStream#LAST_EVENT_ID}; the first
- *     value of each name
+ * @param pathAndQuery as sent by the client, but with {@code true} or {@code false} for each boolean
+ * @param parameters the decoded values of those that the route declares
  * @param body its remaining bytes; read a duplicate of it
  * @param file the file with the body, for a route that accepts bodies of any size
  * @param contentType the header {@code Content-Type} without parameters, in lower case, or empty
@@ -32,7 +29,7 @@ import java.util.regex.Pattern;
 public record ApiRequest(
         String method,
         String pathAndQuery,
-        Map<String, String> parameters,
+        Map<Parameter, String> parameters,
         ByteBuffer body,
         Optional<Path> file,
         String contentType,
@@ -46,21 +43,16 @@ public record ApiRequest(
     /** The header with which nodes of release 1.0 forward the requests of clients. */
     static final String FORWARDED = "X-Raft-Forwarded";
 
-    /** The parameters for a key that expires. */
-    public static final String TTL = "ttl";
-
-    public static final String LEASE = "lease";
-
     /** The characters that every HTTP client can send. */
     private static final Pattern KEY = Pattern.compile("[!-~]([ -~]*[!-~])?");
 
     public ApiRequest {
         decode(pathAndQuery);
         body = body.asReadOnlyBuffer();
-        parameters = Collections.unmodifiableMap(new TreeMap<>(parameters));
+        parameters = Map.copyOf(parameters);
     }
 
-    public Optional<String> parameter(String name) {
+    public Optional<String> parameter(Parameter name) {
         return Optional.ofNullable(parameters.get(name));
     }
 
@@ -77,7 +69,7 @@ public record ApiRequest(
 
     /** Returns the consistency that the request asks for. */
     public Consistency consistency() {
-        String wanted = parameter("consistency").orElse("linearizable");
+        String wanted = parameter(Parameter.CONSISTENCY).orElse("linearizable");
         return switch (wanted) {
             case "linearizable" -> Consistency.LINEARIZABLE;
             case "lease" -> Consistency.LEASE;
@@ -97,7 +89,7 @@ public record ApiRequest(
         return decode(part);
     }
 
-    private static String decode(String encoded) {
+    static String decode(String encoded) {
         // In Latin-1 each byte is one character, so no byte is lost.
         byte[] bytes = URLDecoder.decode(encoded, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1);
         try {
@@ -112,13 +104,13 @@ public record ApiRequest(
         }
     }
 
-    /** Returns whether the request has {@code ?name} or {@code ?name=true}. */
-    public boolean has(String name) {
-        return parameter(name).filter(value -> !value.equals("false")).isPresent();
+    /** Returns whether a boolean is there, and true. */
+    public boolean has(Parameter name) {
+        return "true".equals(parameters.get(name));
     }
 
-    /** Parses a whole number in {@code min} … {@code max}. */
-    public long number(String name, long defaultValue, long min, long max) {
+    /** Returns a whole number, which must be in {@code min} … {@code max}. */
+    public long number(Parameter name, long defaultValue, long min, long max) {
         String text = parameter(name).orElse(String.valueOf(defaultValue));
         long value = text.matches("\\d{1,16}") ? Long.parseLong(text) : -1;
         if (value < min || value > max) {

@@ -7,9 +7,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A method and a path, whose {@code {parts}} become parameters.
+ * A method and a path, whose {@code {parts}} match any name.
  *
  * @param need the permission that the sender needs
+ * @param parameters those that the handler reads; it sees no others
  * @param refusal returns an answer if the request is refused before its body is received; used only if the body goes to
  *     a file
  */
@@ -17,6 +18,7 @@ public record Route(
         Need need,
         String method,
         String path,
+        List<Parameter> parameters,
         Intake intake,
         Function<ApiRequest, Optional<Answer>> refusal,
         Function<ApiRequest, CompletableFuture<Answer>> handler) {
@@ -27,8 +29,13 @@ public record Route(
         FILE
     }
 
-    public Route(Need need, String method, String path, Function<ApiRequest, CompletableFuture<Answer>> handler) {
-        this(need, method, path, Intake.MEMORY, request -> Optional.empty(), handler);
+    public Route(
+            Need need,
+            String method,
+            String path,
+            Function<ApiRequest, CompletableFuture<Answer>> handler,
+            Parameter... parameters) {
+        this(need, method, path, List.of(parameters), Intake.MEMORY, request -> Optional.empty(), handler);
     }
 
     /** Creates a route of an application without own permissions: every token is accepted. */
@@ -43,7 +50,15 @@ public record Route(
             Intake intake,
             Function<ApiRequest, Optional<Answer>> refusal,
             Function<ApiRequest, CompletableFuture<Answer>> handler) {
-        this(Need.READ, method, path, intake, refusal, handler);
+        this(Need.READ, method, path, List.of(), intake, refusal, handler);
+    }
+
+    /** Refuses a parameter that changes the meaning of writes, if this route may write and does not take it. */
+    void requireNotDropped(Parameter given) {
+        boolean onlyReads = method.equals("GET") || need == Need.READ_ALL;
+        if (!onlyReads && !parameters.contains(given)) {
+            throw given.notTakenBy(this);
+        }
     }
 
     public boolean isReplacedBy(Route other) {

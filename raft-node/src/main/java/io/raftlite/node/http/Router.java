@@ -30,7 +30,7 @@ final class Router {
 
     private static final AttachmentKey<Match> MATCH = AttachmentKey.create(Match.class);
 
-    private final RoutingHandler paths = new RoutingHandler();
+    private final RoutingHandler paths = new RoutingHandler(false);
 
     private Router(List<Route> routes) {
         for (int place = 0; place < routes.size(); place++) {
@@ -58,7 +58,6 @@ final class Router {
         return KNOWN.computeIfAbsent(table, unused -> new Router(routes));
     }
 
-    /** Also gives the exchange the variables of its path. */
     Match match(HttpServerExchange exchange) throws Exception {
         paths.handleRequest(exchange);
         return exchange.getAttachment(MATCH);

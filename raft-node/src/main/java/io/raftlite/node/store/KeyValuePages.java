@@ -7,6 +7,7 @@ import io.raftlite.node.api.NodeApi;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Route;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,15 +51,66 @@ final class KeyValuePages {
         return List.of(
                 new Route(Need.READ, "GET", "/", KeyValuePages::index),
                 // Commands that change something need more permissions, which are checked for each command.
-                new Route(Need.READ, "POST", "/submit", store::submit),
-                new Route(Need.READ, "POST", "/api/v1/submit-batch", store::submitBatch),
-                new Route(Need.READ, "GET", "/api/v1/kv", store::listKeys),
-                new Route(Need.READ, "GET", "/api/v1/kv/{key}", store::getKey),
-                new Route(Need.WRITE, "PUT", "/api/v1/kv/{key}", store::putKey),
-                new Route(Need.WRITE, "DELETE", "/api/v1/kv/{key}", store::deleteKey),
-                new Route(Need.WRITE, "POST", "/api/v1/compare-and-set", store::compareAndSet),
                 new Route(
-                        Need.ADMIN, "POST", "/api/v1/restore", Route.Intake.FILE, restore::refusal, restore::restore));
+                        Need.READ,
+                        "POST",
+                        "/submit",
+                        store::submit,
+                        Parameter.FORWARD,
+                        Parameter.CONSISTENCY,
+                        Parameter.MIN_INDEX),
+                new Route(
+                        Need.READ,
+                        "POST",
+                        "/api/v1/submit-batch",
+                        store::submitBatch,
+                        Parameter.FORWARD,
+                        Parameter.CONSISTENCY),
+                new Route(
+                        Need.READ,
+                        "GET",
+                        "/api/v1/kv",
+                        store::listKeys,
+                        Parameter.PREFIX,
+                        Parameter.AFTER_KEY,
+                        Parameter.LIMIT,
+                        Parameter.LEASED,
+                        Parameter.CONSISTENCY,
+                        Parameter.MIN_INDEX),
+                new Route(
+                        Need.READ,
+                        "GET",
+                        "/api/v1/kv/{key}",
+                        store::getKey,
+                        Parameter.RAW,
+                        Parameter.CONDITION,
+                        Parameter.CONSISTENCY,
+                        Parameter.MIN_INDEX),
+                new Route(
+                        Need.WRITE,
+                        "PUT",
+                        "/api/v1/kv/{key}",
+                        store::putKey,
+                        Parameter.TTL,
+                        Parameter.LEASE,
+                        Parameter.CONDITION,
+                        Parameter.FORWARD),
+                new Route(
+                        Need.WRITE,
+                        "DELETE",
+                        "/api/v1/kv/{key}",
+                        store::deleteKey,
+                        Parameter.CONDITION,
+                        Parameter.FORWARD),
+                new Route(Need.WRITE, "POST", "/api/v1/compare-and-set", store::compareAndSet, Parameter.FORWARD),
+                new Route(
+                        Need.ADMIN,
+                        "POST",
+                        "/api/v1/restore",
+                        List.of(Parameter.FORCE),
+                        Route.Intake.FILE,
+                        restore::refusal,
+                        restore::restore));
     }
 
     private static CompletableFuture<Answer> index(ApiRequest request) {

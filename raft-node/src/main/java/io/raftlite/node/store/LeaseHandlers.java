@@ -8,6 +8,7 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Durations;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Listing;
@@ -32,8 +33,6 @@ final class LeaseHandlers {
     /** The maximum number of leases that one request opens. */
     private static final int MAX_OPENED = 1_000;
 
-    private static final String IDLE = "idle";
-
     private final ServedNode node;
     private final Gateway gateway;
     private final StoreWrites writes;
@@ -48,11 +47,11 @@ final class LeaseHandlers {
 
     List<Route> routes() {
         return List.of(
-                new Route(Need.ADMIN, "GET", "/api/v1/leases", this::unused),
-                new Route(Need.ADMIN, "DELETE", "/api/v1/leases", this::endUnused),
-                new Route(Need.WRITE, "POST", "/api/v1/leases", this::open),
-                new Route(Need.WRITE, "POST", "/api/v1/leases/renew", this::renew),
-                new Route(Need.WRITE, "DELETE", "/api/v1/leases/{lease}", this::end));
+                new Route(Need.ADMIN, "GET", "/api/v1/leases", this::unused, Parameter.IDLE),
+                new Route(Need.ADMIN, "DELETE", "/api/v1/leases", this::endUnused, Parameter.IDLE, Parameter.FORWARD),
+                new Route(Need.WRITE, "POST", "/api/v1/leases", this::open, Parameter.FORWARD),
+                new Route(Need.WRITE, "POST", "/api/v1/leases/renew", this::renew, Parameter.FORWARD),
+                new Route(Need.WRITE, "DELETE", "/api/v1/leases/{lease}", this::end, Parameter.FORWARD));
     }
 
     private CompletableFuture<Answer> open(ApiRequest request) {
@@ -62,6 +61,7 @@ final class LeaseHandlers {
                 Map.of("ttl", JsonBody.Kind.TEXT, "lease", JsonBody.Kind.TEXT, "leases", JsonBody.Kind.TEXTS));
         long ttlMillis = TransactionBody.timeToLive(body.requireText("ttl"));
         if (body.has("leases")) {
+            body.requireOnly("leases", "ttl");
             return openAll(request, body.texts("leases"), ttlMillis);
         }
         long wanted = body.text("lease").map(LeaseId::parse).orElseGet(LeaseId::random);
@@ -172,7 +172,8 @@ final class LeaseHandlers {
     }
 
     private static ByteBuffer unusedQuery(ApiRequest request) {
-        Duration idle = Durations.parse(IDLE, request.parameter(IDLE).orElse("1h"));
+        Duration idle =
+                Durations.parse("idle", request.parameter(Parameter.IDLE).orElse("1h"));
         return Query.unusedLeases(idle.toMillis());
     }
 

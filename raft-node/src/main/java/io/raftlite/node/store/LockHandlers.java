@@ -8,6 +8,7 @@ import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Durations;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Role;
 import io.raftlite.node.http.Route;
@@ -45,7 +46,6 @@ final class LockHandlers {
     private static final Duration MAX_FORWARDED_WAIT = Duration.ofSeconds(3);
 
     private static final String PATH = "/api/v1/locks/{name}";
-    private static final String WAIT = "wait";
 
     private final RaftNode node;
     private final Members members;
@@ -91,16 +91,16 @@ final class LockHandlers {
 
     List<Route> routes() {
         return List.of(
-                new Route(Need.WRITE, "POST", PATH, this::take),
-                new Route(Need.WRITE, "GET", PATH, this::await),
-                new Route(Need.WRITE, "DELETE", PATH, this::release));
+                new Route(Need.WRITE, "POST", PATH, this::take, Parameter.LEASE, Parameter.WAIT, Parameter.FORWARD),
+                new Route(Need.WRITE, "GET", PATH, this::await, Parameter.WAIT),
+                new Route(Need.WRITE, "DELETE", PATH, this::release, Parameter.FORWARD));
     }
 
     /** Takes a place at the end of the queue, and waits as long as the request says. */
     private CompletableFuture<Answer> take(ApiRequest request) {
         String queue = StoreHandlers.requireInPath(request.lastOfPath()) + "/";
         request.sender().rights().requireKey(Role.WRITE, queue);
-        String lease = request.parameter(ApiRequest.LEASE)
+        String lease = request.parameter(Parameter.LEASE)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "a lock needs the parameter lease: open one by POST /api/v1/leases"));
         long deadline = deadline(request);
@@ -114,8 +114,9 @@ final class LockHandlers {
     }
 
     private static long deadline(ApiRequest request) {
-        Duration wait =
-                request.parameter(WAIT).map(text -> Durations.parse(WAIT, text)).orElse(Duration.ZERO);
+        Duration wait = request.parameter(Parameter.WAIT)
+                .map(text -> Durations.parse("wait", text))
+                .orElse(Duration.ZERO);
         Duration most = request.forwarded() ? MAX_FORWARDED_WAIT : MAX_WAIT;
         return System.nanoTime() + (wait.compareTo(most) < 0 ? wait : most).toNanos();
     }

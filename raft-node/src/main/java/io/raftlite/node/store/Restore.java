@@ -10,6 +10,7 @@ import io.raftlite.node.backup.MachineRestore;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.Load;
 import io.raftlite.node.kv.Query;
@@ -67,7 +68,7 @@ public final class Restore {
             return done(refusal.get());
         }
         Path file = request.file().orElseThrow(() -> new IllegalArgumentException("the body must be a backup"));
-        return from(file, request.has("force"));
+        return from(file, request.has(Parameter.FORCE));
     }
 
     private CompletableFuture<Answer> from(Path file, boolean force) {

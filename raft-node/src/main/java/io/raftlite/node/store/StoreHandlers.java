@@ -8,6 +8,7 @@ import io.raftlite.node.api.Reads;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Condition;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Role;
 import io.raftlite.node.kv.Command;
@@ -131,7 +132,7 @@ final class StoreHandlers {
 
     CompletableFuture<Answer> getKey(ApiRequest request) {
         String key = key(request, Role.READ);
-        boolean raw = request.has("raw");
+        boolean raw = request.has(Parameter.RAW);
         Condition condition = request.condition();
         return reads.read(request, Query.get(key), applied -> {
             Reply reply = Reply.decode(applied.result());
@@ -211,8 +212,8 @@ final class StoreHandlers {
     CompletableFuture<Answer> putKey(ApiRequest request) {
         String key = key(request, Role.WRITE);
         String value = text(request.body());
-        Optional<String> lease = request.parameter(ApiRequest.LEASE);
-        Optional<String> ttl = request.parameter(ApiRequest.TTL);
+        Optional<String> lease = request.parameter(Parameter.LEASE);
+        Optional<String> ttl = request.parameter(Parameter.TTL);
         if (lease.isEmpty() && ttl.isEmpty()) {
             return change(request, Step.set(key, value));
         }
@@ -266,12 +267,13 @@ final class StoreHandlers {
     }
 
     CompletableFuture<Answer> listKeys(ApiRequest request) {
-        int limit = (int) request.number("limit", DEFAULT_LIMIT, 1, Listing.MAX_ITEMS);
+        int limit = (int) request.number(Parameter.LIMIT, DEFAULT_LIMIT, 1, Listing.MAX_ITEMS);
         String prefix = WatchScope.prefix(request);
-        String after = request.parameter("after").orElse("");
+        String after = request.parameter(Parameter.AFTER_KEY).orElse("");
         StoreRights.requireListing(request.sender().rights(), prefix, after);
-        ByteBuffer query =
-                request.has("leased") ? Query.listOfLeases(prefix, after, limit) : Query.list(prefix, after, limit);
+        ByteBuffer query = request.has(Parameter.LEASED)
+                ? Query.listOfLeases(prefix, after, limit)
+                : Query.list(prefix, after, limit);
         return reads.read(request, query, applied -> {
             Listing listing = Listing.decode(applied.result());
             return Answer.json(json -> writeListing(json, listing));

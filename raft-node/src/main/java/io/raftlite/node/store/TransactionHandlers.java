@@ -6,6 +6,7 @@ import io.raftlite.node.api.Members;
 import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.kv.Transaction;
@@ -31,7 +32,7 @@ final class TransactionHandlers {
 
     List<Route> routes() {
         // A transaction that changes something needs more permissions, which are checked for each one.
-        return List.of(new Route(Need.READ, "POST", "/api/v1/txn", this::submit));
+        return List.of(new Route(Need.READ, "POST", "/api/v1/txn", this::submit, Parameter.FORWARD));
     }
 
     private CompletableFuture<Answer> submit(ApiRequest request) {

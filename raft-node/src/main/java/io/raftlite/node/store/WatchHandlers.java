@@ -8,6 +8,7 @@ import io.raftlite.node.http.Answer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.EventStream;
 import io.raftlite.node.http.Need;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.kv.Query;
@@ -36,7 +37,15 @@ final class WatchHandlers {
     }
 
     List<Route> routes() {
-        return List.of(new Route(Need.READ, "GET", "/api/v1/watch", this::watch));
+        return List.of(new Route(
+                Need.READ,
+                "GET",
+                "/api/v1/watch",
+                this::watch,
+                Parameter.KEY,
+                Parameter.PREFIX,
+                Parameter.FROM,
+                Parameter.LAST_EVENT_ID));
     }
 
     private CompletableFuture<Answer> watch(ApiRequest request) {
@@ -62,7 +71,8 @@ final class WatchHandlers {
 
     /** Returns the last index that the client knows, if it says one. */
     private static Optional<Long> from(ApiRequest request) {
-        String name = request.parameter(EventStream.LAST_EVENT_ID).isPresent() ? EventStream.LAST_EVENT_ID : "from";
+        Parameter name =
+                request.parameter(Parameter.LAST_EVENT_ID).isPresent() ? Parameter.LAST_EVENT_ID : Parameter.FROM;
         return request.parameter(name).map(text -> request.number(name, 0, 0, EntryId.MAX));
     }
 

@@ -1,6 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Rights;
 import io.raftlite.node.http.Role;
 import io.raftlite.node.kv.Command;
@@ -11,16 +12,14 @@ import io.raftlite.node.kv.Command;
  * @param text a key, or the beginning of all the keys
  */
 record WatchScope(String text, boolean isPrefix) {
-    private static final String PREFIX = "prefix";
-
     /**
      * Returns the scope of a request, if its sender may read those keys.
      *
      * @throws IllegalArgumentException saying what is wrong
      */
     static WatchScope of(ApiRequest request) {
-        boolean isPrefix = request.parameter(PREFIX).isPresent();
-        if (isPrefix == request.parameter("key").isPresent()) {
+        boolean isPrefix = request.parameter(Parameter.PREFIX).isPresent();
+        if (isPrefix == request.parameter(Parameter.KEY).isPresent()) {
             throw new IllegalArgumentException("watch one key or one prefix: ?key=config or ?prefix=services/");
         }
         Rights rights = request.sender().rights();
@@ -29,7 +28,7 @@ record WatchScope(String text, boolean isPrefix) {
             StoreRights.requireListing(rights, prefix, "");
             return new WatchScope(prefix, true);
         }
-        String key = Command.requireKey(request.parameter("key").orElse(""));
+        String key = Command.requireKey(request.parameter(Parameter.KEY).orElse(""));
         rights.requireKey(Role.READ, key);
         return new WatchScope(key, false);
     }
@@ -40,7 +39,7 @@ record WatchScope(String text, boolean isPrefix) {
      * @throws IllegalArgumentException if it has a blank that may have been a plus: forms write blanks so, and no key has one
      */
     static String prefix(ApiRequest request) {
-        String prefix = request.parameter(PREFIX).orElse("");
+        String prefix = request.parameter(Parameter.PREFIX).orElse("");
         if (prefix.contains(" ") && request.pathAndQuery().contains("+")) {
             throw new IllegalArgumentException(
                     "a + in the query stands for a blank, which no key has; for a plus, write %2B: prefix="

@@ -210,9 +210,12 @@ public final class OneNode implements AutoCloseable {
 
     public HttpResponse<String> sendWithKey(String method, String path, String body, String idempotencyKey)
             throws Exception {
-        HttpRequest request = request(method, path, body)
-                .header(ApiRequest.IDEMPOTENCY_KEY, idempotencyKey)
-                .build();
+        return sendWithHeader(method, path, body, ApiRequest.IDEMPOTENCY_KEY, idempotencyKey);
+    }
+
+    HttpResponse<String> sendWithHeader(String method, String path, String body, String name, String value)
+            throws Exception {
+        HttpRequest request = request(method, path, body).header(name, value).build();
         return client.send(request, BodyHandlers.ofString());
     }
 

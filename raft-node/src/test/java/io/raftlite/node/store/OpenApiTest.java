@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Condition;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.Sender;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -107,6 +109,45 @@ class OpenApiTest {
                 .containsExactlyInAnyOrderElementsOf(api.routes.stream()
                         .map(route -> route.method() + " " + route.path())
                         .toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("apis")
+    void every_route_declares_the_documented_parameters_with_their_types(Api api) {
+        Map<String, List<String>> documented = new TreeMap<>();
+        forEachOperation(api.document, (name, operation) -> documented.put(name, queryOf(operation)));
+
+        for (Route route : api.routes) {
+            String name = route.method() + " " + route.path();
+            assertThat(route.parameters().stream()
+                            .filter(declared -> declared != Parameter.CONDITION && declared != Parameter.LAST_EVENT_ID)
+                            .map(declared -> declared + " " + schemaType(declared)))
+                    .as(name)
+                    .containsExactlyInAnyOrderElementsOf(documented.get(name));
+        }
+    }
+
+    private static String schemaType(Parameter parameter) {
+        return switch (parameter.type()) {
+            case BOOLEAN -> "boolean";
+            case NUMBER -> "integer";
+            default -> "string";
+        };
+    }
+
+    private static List<String> queryOf(JsonObject operation) {
+        List<JsonElement> all = operation.has("parameters")
+                ? operation.getAsJsonArray("parameters").asList()
+                : List.of();
+        return all.stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(one -> one.has("$ref")
+                        ? schema("parameters", one.get("$ref").getAsString().replaceFirst(".*/", ""))
+                        : one)
+                .filter(one -> one.get("in").getAsString().equals("query"))
+                .map(one -> one.get("name").getAsString() + " "
+                        + one.getAsJsonObject("schema").get("type").getAsString())
+                .toList();
     }
 
     @Test
