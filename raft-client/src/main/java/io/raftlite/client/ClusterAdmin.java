@@ -62,6 +62,14 @@ public final class ClusterAdmin {
     }
 
     /**
+     * The name and the id of a cluster, as its backups record them.
+     *
+     * @param name the name that its nodes were given; that of a group ends with a slash and the group
+     * @param id distinguishes clusters with the same name, and changes with a recovery
+     */
+    public record Identity(String name, String id) {}
+
+    /**
      * A snapshot of a node.
      *
      * @param index the last entry that it includes
@@ -168,6 +176,12 @@ public final class ClusterAdmin {
             // Its advice names the commands that list the groups, and those say what has failed.
             return examination;
         }
+    }
+
+    /** Returns the name and the id of the cluster. */
+    public Identity identity() {
+        JsonObject said = AdminCalls.await(calls.ask(ClientRequest.get("/api/v1/cluster")));
+        return new Identity(Json.string(said, "name"), Json.string(said, "clusterId"));
     }
 
     /**

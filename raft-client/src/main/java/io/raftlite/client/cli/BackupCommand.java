@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.text.Shown;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -68,10 +70,10 @@ final class BackupCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             throw new UsageException("there is no file " + file, "raft-client backup --verify FILE");
         }
-        String cluster = "";
+        Optional<BackupFile> backup = Optional.empty();
         String problem = "";
         try {
-            cluster = BackupFile.verify(file);
+            backup = Optional.of(BackupFile.verify(file));
         } catch (FileSystemException unreadable) {
             throw unreadable;
         } catch (IOException bad) {
@@ -82,11 +84,16 @@ final class BackupCommand implements Callable<Integer> {
             JsonObject json = new JsonObject();
             json.addProperty("file", file.toString());
             json.addProperty("good", problem.isEmpty());
-            json.addProperty("cluster", cluster);
+            json.addProperty("cluster", backup.map(BackupFile::cluster).orElse(""));
+            backup.flatMap(BackupFile::index).ifPresent(index -> json.addProperty("index", index));
+            backup.flatMap(BackupFile::time).ifPresent(time -> json.addProperty("time", time));
+            backup.flatMap(BackupFile::keys).ifPresent(keys -> json.addProperty("keys", keys));
             json.addProperty("problem", problem);
             out.print(json + "\n");
         } else {
-            out.print(file + ": " + (problem.isEmpty() ? "a good backup of the cluster " + cluster : problem) + "\n");
+            String verdict = backup.map(good -> "a good backup of the cluster " + good.cluster() + good.details())
+                    .orElse(problem);
+            out.print(file + ": " + Shown.line(verdict) + "\n");
         }
         return problem.isEmpty() ? ExitCode.DONE : ExitCode.ANSWERED_NO;
     }

@@ -6,54 +6,53 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Reads a backup as nodes write it, to find out whether it is complete, and how far its cluster had come. All numbers
- * are big-endian:
+ * What a backup says about itself. Nodes write it in this format, with big-endian numbers:
  *
  * <pre>
  *   8 bytes  "RAFTBACK"
  *   u32      format, 1
  *   u16      length of the cluster's name, the name in UTF-8
- *   u16      length of the origin, the origin in UTF-8: the cluster's id, " index=", and the last index in the content
+ *   u16      length of the origin, the origin in UTF-8: the cluster's id, then fields like " index=57"
  *   content  chunks, each a u32 length above 0 and so many bytes; a length of 0 ends it
  *   u32      CRC32C of everything before
  * </pre>
  *
- * <p>Release 1.0 wrote no index.
+ * @param index the last index in the content; release 1.0 wrote none
+ * @param time when it was made, by the clock of its node; releases 1.0 and 1.1 wrote none
+ * @param keys the number of keys, if it is the backup of a store
  */
-final class BackupFile {
+record BackupFile(String cluster, String clusterId, Optional<Long> index, Optional<String> time, Optional<Long> keys) {
     private static final String MAGIC = "RAFTBACK";
     private static final int FORMAT = 1;
-    private static final Pattern INDEX = Pattern.compile(".* index=(\\d{1,17})");
 
-    private BackupFile() {}
+    /** The content of a store begins with this, and a u64 with the number of keys. */
+    private static final String STORE = "RLKV\1";
+
+    private static final Pattern INDEX = Pattern.compile(" index=(\\d{1,17})(?!\\S)");
+    private static final Pattern TIME = Pattern.compile(" time=([-+:\\dTZ]+)");
+
+    private record Header(String cluster, String origin) {}
 
     /**
-     * Reads the whole file, and returns the name of the cluster.
+     * Reads the whole file.
      *
      * @throws IOException if it cannot be read, or saying why it is no good backup
      */
-    static String verify(Path file) throws IOException {
+    static BackupFile verify(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(in), new CRC32C());
             DataInputStream data = new DataInputStream(checked);
-            if (!text(data, MAGIC.length()).equals(MAGIC)) {
-                throw new IOException("it is not a backup of a Raft Lite cluster");
-            }
-            int format = data.readInt();
-            if (format != FORMAT) {
-                throw new IOException("it has the format " + format + ", which only newer programs read");
-            }
-            String cluster = text(data, data.readUnsignedShort());
-            data.skipNBytes(data.readUnsignedShort());
+            readHeader(data);
             for (int length = data.readInt(); length != 0; length = data.readInt()) {
                 if (length < 0) {
                     throw new IOException("it is damaged: a part claims " + length + " bytes");
@@ -67,29 +66,64 @@ final class BackupFile {
             if (data.read() >= 0) {
                 throw new IOException("it is damaged: there are more bytes after its end");
             }
-            return cluster;
+            return read(file);
         } catch (EOFException cut) {
             throw new IOException("it is incomplete", cut);
         }
     }
 
-    /** Returns the last index in a backup; empty if it does not say that, or is none. */
-    static OptionalLong index(Path file) throws IOException {
-        try (DataInputStream data = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
-            if (!text(data, MAGIC.length()).equals(MAGIC) || data.readInt() != FORMAT) {
-                return OptionalLong.empty();
-            }
-            data.skipNBytes(data.readUnsignedShort());
-            Matcher index = INDEX.matcher(text(data, data.readUnsignedShort()));
-            return index.matches() ? OptionalLong.of(Long.parseLong(index.group(1))) : OptionalLong.empty();
-        } catch (EOFException cut) {
-            return OptionalLong.empty();
+    /** Reads only the start of a file; empty if it is no backup. */
+    static Optional<BackupFile> peek(Path file) throws FileSystemException {
+        try {
+            return Optional.of(read(file));
+        } catch (FileSystemException unreadable) {
+            throw unreadable;
+        } catch (IOException noBackup) {
+            return Optional.empty();
         }
+    }
+
+    private static BackupFile read(Path file) throws IOException {
+        try (DataInputStream data = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            Header header = readHeader(data);
+            boolean isStore = data.readInt() >= STORE.length() + Long.BYTES
+                    && text(data, STORE.length()).equals(STORE);
+            return new BackupFile(
+                    header.cluster,
+                    header.origin.split(" ", 2)[0],
+                    field(INDEX, header.origin).map(Long::valueOf),
+                    field(TIME, header.origin),
+                    isStore ? Optional.of(data.readLong()) : Optional.empty());
+        }
+    }
+
+    private static Header readHeader(DataInputStream data) throws IOException {
+        if (!text(data, MAGIC.length()).equals(MAGIC)) {
+            throw new IOException("it is not a backup of a Raft Lite cluster");
+        }
+        int format = data.readInt();
+        if (format != FORMAT) {
+            throw new IOException("it has the format " + format + ", which only newer programs read");
+        }
+        return new Header(text(data, data.readUnsignedShort()), text(data, data.readUnsignedShort()));
+    }
+
+    private static Optional<String> field(Pattern field, String origin) {
+        Matcher matcher = field.matcher(origin);
+        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     private static String text(DataInputStream data, int length) throws IOException {
         byte[] bytes = new byte[length];
         data.readFully(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** Returns index, time and number of keys as far as they are known, each after a comma. */
+    String details() {
+        return index.map(last -> ", index " + last).orElse("")
+                + time.map(made -> ", made " + made).orElse("")
+                + keys.map(count -> ", " + count + (count == 1 ? " key" : " keys"))
+                        .orElse("");
     }
 }

@@ -3,6 +3,8 @@ package io.raftlite.client.cli;
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.text.Shown;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -44,10 +46,6 @@ final class RestoreCommand implements Callable<Integer> {
         if (file.toString().isBlank() || Files.isDirectory(file) || !(isStandardInput || Files.exists(file))) {
             throw new UsageException("there is no file " + file, "give the path of a backup");
         }
-        if (force) {
-            Confirmation.require(
-                    root, "Replace all data of the cluster at " + root.addresses() + " with " + file + "?");
-        }
         if (!isStandardInput && Files.isRegularFile(file)) {
             return restore(file);
         }
@@ -62,8 +60,21 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restore(Path backup) throws IOException {
+        Optional<BackupFile> source = BackupFile.peek(backup);
         try (CommandContext context = root.open()) {
-            repeatedTokens(context.admin(), backup).ifPresent(context::note);
+            Optional<ClusterAdmin.Identity> target = source.flatMap(known -> identity(context.admin()));
+            String whose = source.map(known -> whose(known, target) + known.details())
+                    .orElse("which does not look like a backup");
+            if (force && !root.isSure()) {
+                Confirmation.require(
+                        root,
+                        Shown.line("Replace all data of the cluster at " + root.addresses() + " with " + file + ", "
+                                + whose + "?"));
+            } else if (target.isPresent() && !isOwn(source.orElseThrow(), target.get())) {
+                context.note("note: " + file + " is " + whose);
+            }
+            repeatedTokens(context.admin(), source.flatMap(BackupFile::index).orElse(0L))
+                    .ifPresent(context::note);
             ClusterAdmin admin = force ? context.admin().forced() : context.admin();
             ClusterAdmin.Restored restored = admin.restore(backup);
             context.print(context.isJson() ? json(restored) : text(restored));
@@ -71,9 +82,35 @@ final class RestoreCommand implements Callable<Integer> {
         }
     }
 
+    /** If the cluster does not respond, the restore itself reports that. */
+    private static Optional<ClusterAdmin.Identity> identity(ClusterAdmin admin) {
+        try {
+            return Optional.of(admin.identity());
+        } catch (RaftClientException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isOwn(BackupFile backup, ClusterAdmin.Identity target) {
+        return backup.cluster().equals(target.name()) && backup.clusterId().equals(target.id());
+    }
+
+    private static String whose(BackupFile backup, Optional<ClusterAdmin.Identity> target) {
+        String name = "'" + backup.cluster() + "'";
+        if (target.isEmpty()) {
+            return "a backup of the cluster " + name;
+        }
+        if (isOwn(backup, target.get())) {
+            return "a backup of this cluster, " + name;
+        }
+        return backup.cluster().equals(target.get().name())
+                ? "a backup of another cluster that is also named " + name + ", or of this one before a recovery"
+                : "a backup of another cluster, " + name + " (this one is '"
+                        + target.get().name() + "')";
+    }
+
     /** Returns what to know about a cluster that begins before the end of the old one. */
-    private static Optional<String> repeatedTokens(ClusterAdmin admin, Path backup) throws IOException {
-        long index = BackupFile.index(backup).orElse(0);
+    private static Optional<String> repeatedTokens(ClusterAdmin admin, long index) {
         long reached = index == 0
                 ? 0
                 : admin.status().leader().map(NodeStatus::commitIndex).orElse(index);

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,14 +24,18 @@ class BackupFileTest {
     }
 
     static byte[] backup(String origin) throws IOException {
+        return backup(origin, "abc");
+    }
+
+    static byte[] backup(String origin, String content) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes("RAFTBACK");
         out.writeInt(1);
         out.writeUTF("größer");
         out.writeUTF(origin);
-        out.writeInt(3);
-        out.writeBytes("abc");
+        out.writeInt(content.length());
+        out.writeBytes(content);
         out.writeInt(0);
         CRC32C checksum = new CRC32C();
         checksum.update(bytes.toByteArray());
@@ -40,7 +44,8 @@ class BackupFileTest {
     }
 
     private String verify(byte[] content) throws IOException {
-        return BackupFile.verify(Files.write(directory.resolve("backup"), content));
+        return BackupFile.verify(Files.write(directory.resolve("backup"), content))
+                .cluster();
     }
 
     @Test
@@ -48,13 +53,14 @@ class BackupFileTest {
         assertThat(verify(backup())).isEqualTo("größer");
     }
 
-    private OptionalLong index(byte[] content) throws IOException {
-        return BackupFile.index(Files.write(directory.resolve("backup"), content));
+    private Optional<Long> index(byte[] content) throws IOException {
+        return BackupFile.peek(Files.write(directory.resolve("backup"), content))
+                .flatMap(BackupFile::index);
     }
 
     @Test
     void backup_says_how_far_its_cluster_had_come_unless_release_1_0_wrote_it() throws IOException {
-        assertThat(index(backup())).hasValue(57);
+        assertThat(index(backup())).hasValue(57L);
         assertThat(index(backup("id"))).isEmpty();
         assertThat(index(Arrays.copyOf(backup(), 12))).isEmpty();
         assertThat(index("this is no backup".getBytes(StandardCharsets.UTF_8))).isEmpty();

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups that go to and come from something else than a plain file. */
 class BackupTest {
@@ -119,5 +121,59 @@ class BackupTest {
         assertThat(typist.run("backup", "-")).isEqualTo(3);
 
         assertThat(typist.bytes()).isEmpty();
+    }
+
+    private String backup(String origin, String content) throws IOException {
+        return Files.write(directory.resolve("b"), BackupFileTest.backup(origin, content))
+                .toString();
+    }
+
+    @Test
+    void verify_prints_index_time_and_keys_as_far_as_the_backup_has_them() throws IOException {
+        String store = backup("id log=7 time=2026-03-01T12:00:00Z index=57", "RLKV\1\0\0\0\0\0\0\0\3keys");
+
+        assertThat(typist.run("backup", "--verify", store)).isZero();
+        assertThat(typist.run("backup", "--verify", store, "-o", "json")).isZero();
+        assertThat(typist.run("backup", "--verify", backup("id", "of release 1.0 and another machine")))
+                .isZero();
+
+        assertThat(typist.out())
+                .contains(": a good backup of the cluster größer, index 57, made 2026-03-01T12:00:00Z, 3 keys\n")
+                .contains("\"index\":57,\"time\":\"2026-03-01T12:00:00Z\",\"keys\":3")
+                .endsWith(": a good backup of the cluster größer\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "größer | id | a backup of this cluster, 'größer', index 57",
+                "größer | other | a backup of another cluster that is also named 'größer'",
+                "raft/users | id | a backup of another cluster, 'größer' (this one is 'raft/users'), index 57"
+            })
+    void the_confirmation_says_whose_backup_it_is(String name, String id, String expected) throws IOException {
+        node.on(
+                "/api/v1/cluster",
+                new FakeNode.Answer(200, "{\"members\":[],\"name\":\"" + name + "\",\"clusterId\":\"" + id + "\"}"));
+
+        assertThat(typist.with(BackupFileTest.backup("id index=57")).run("restore", "-", "--force"))
+                .isEqualTo(2);
+
+        assertThat(typist.err()).contains(expected);
+        assertThat(node.asked("/api/v1/restore")).isEmpty();
+    }
+
+    /** A node of release 1.1 may ask for {@code --force} without saying that. */
+    @Test
+    void a_restore_without_a_question_notes_that_the_backup_is_of_another_cluster() throws IOException {
+        node.on(
+                "/api/v1/cluster",
+                new FakeNode.Answer(200, "{\"members\":[],\"name\":\"raft\",\"clusterId\":\"other\"}"));
+        node.on("/api/v1/restore", problem(409, "not-empty", "not-applied", false));
+
+        assertThat(typist.run("restore", backup("id", "abc"))).isEqualTo(5);
+
+        assertThat(typist.err()).contains("is a backup of another cluster, 'größer' (this one is 'raft')");
     }
 }
