@@ -34,10 +34,12 @@ final class Follower extends Role {
     private long verifiedIndex;
 
     private final FollowerReads reads;
+    private final LeaderChallenge challenge;
 
     Follower(Server server, NodeId leader) {
         super(server);
         this.reads = new FollowerReads(server);
+        this.challenge = new LeaderChallenge(server);
         this.leader = leader;
         this.contactNanos = server.now();
         restartTimer(contactNanos);
@@ -46,6 +48,7 @@ final class Follower extends Role {
     private Follower(Server server, Follower other) {
         super(server);
         this.reads = other.reads.copy(server);
+        this.challenge = other.challenge.copy(server);
         this.leader = other.leader;
         this.contactNanos = other.contactNanos;
         this.timeoutNanos = other.timeoutNanos;
@@ -67,6 +70,7 @@ final class Follower extends Role {
                 .add(deadlineNanos - now)
                 .add(verifiedIndex);
         reads.hash(hash, now);
+        challenge.hash(hash, now);
     }
 
     @Override
@@ -87,6 +91,7 @@ final class Follower extends Role {
     @Override
     boolean hearsLeader(long now) {
         return !leader.isNone()
+                && !challenge.isActive(now)
                 && now - contactNanos < server.config().electionTimeout().toNanos();
     }
 
@@ -175,6 +180,14 @@ final class Follower extends Role {
     }
 
     @Override
+    void unreachable(NodeId peer) {
+        if (!leader.isNone() && peer.equals(leader)) {
+            server.sleep().stir(NodeId.NONE);
+            challenge.begin(leader);
+        }
+    }
+
+    @Override
     boolean isStirredByEndOf(NodeId peer) {
         return !server.sleep().isAsleep() || peer.equals(leader);
     }
@@ -211,12 +224,13 @@ final class Follower extends Role {
         }
     }
 
-    /** Says whether this server is still a member, if it has only asked to wake the others. */
+    /** A follower asks for pre-votes to wake the others, and learns whether it is still a member; or to challenge its leader. */
     @Override
     public void on(PreVoteResponse response) {
         if (server.config().sleeps()) {
             server.eligibility().removedAt(response.removedAt().index());
         }
+        challenge.on(response);
     }
 
     private boolean hear(NodeId from) {
@@ -308,7 +322,9 @@ final class Follower extends Role {
         server.narrator().heartbeat("from", from, contactNanos);
         server.commitTo(Math.min(heartbeat.leaderCommit(), verifiedIndex));
         server.sleep().sleep(heartbeat.sleeps() && isIdle(heartbeat));
-        long leaseMillis = server.voting().promiseMillis(heartbeat.leaseMillis(), contactNanos);
+        long leaseMillis = challenge.isActive(contactNanos)
+                ? 0
+                : server.voting().promiseMillis(heartbeat.leaseMillis(), contactNanos);
         server.outbox()
                 .sendAfterTerm(new HeartbeatResponse(
                         server.envelopes().answer(heartbeat.envelope()),

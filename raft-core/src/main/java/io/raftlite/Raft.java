@@ -278,6 +278,17 @@ public final class Raft {
     }
 
     /**
+     * Called when {@code peer} has accepted no new connection for a while, although its messages may arrive. If it is the
+     * leader, and a majority reports this within an election timeout, they elect another one. Repeat the call while the
+     * fault lasts. A false report can cause an election, but never breaks safety.
+     */
+    public void unreachable(NodeId peer) {
+        if (halted == null) {
+            server.role().unreachable(peer);
+        }
+    }
+
+    /**
      * Ends a turn: returns the work that has resulted from the events since the last call, and sends the collected
      * messages.
      */

@@ -145,6 +145,9 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
     /** Called when the connection to {@code peer} has ended. */
     void disconnected(NodeId peer) {}
 
+    /** Called when {@code peer} accepts no new connections. */
+    void unreachable(NodeId peer) {}
+
     /**
      * Ends everything that belongs to this role only.
      *

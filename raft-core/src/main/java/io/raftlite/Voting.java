@@ -138,13 +138,15 @@ final class Voting {
 
     /** Asks every other voter whether it would vote for this server in the next term. */
     void askForPreVotes() {
-        for (NodeId peer : server.otherVoters()) {
-            server.outbox()
-                    .sendNow(new PreVoteRequest(
-                            server.envelopes().request(peer),
-                            server.term() + 1,
-                            server.log().lastId()));
-        }
+        server.otherVoters().forEach(this::askForPreVote);
+    }
+
+    void askForPreVote(NodeId peer) {
+        server.outbox()
+                .sendNow(new PreVoteRequest(
+                        server.envelopes().request(peer),
+                        server.term() + 1,
+                        server.log().lastId()));
     }
 
     /**

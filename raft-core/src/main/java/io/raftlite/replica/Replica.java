@@ -134,6 +134,11 @@ public final class Replica {
         unlessHalted(() -> raft.disconnected(peer));
     }
 
+    /** Called when {@code peer} has accepted no new connection for a while; see {@link Raft#unreachable}. */
+    public void unreachable(NodeId peer) {
+        unlessHalted(() -> raft.unreachable(peer));
+    }
+
     /** Starts an election with a pre-vote, if this server may. */
     public void campaign() {
         unlessHalted(raft::campaign);

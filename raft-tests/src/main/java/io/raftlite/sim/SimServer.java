@@ -158,6 +158,11 @@ public final class SimServer {
                 2);
     }
 
+    /** Reports to the process that {@code peer} accepts no new connections, whether or not that is true. */
+    public void unreachable(NodeId peer) {
+        perform(process -> process.unreachable(peer), () -> id + " cannot connect to " + peer, 2);
+    }
+
     /** Starts an election with a pre-vote, if the server may. */
     public void campaign() {
         perform(Replica::campaign, () -> id + " is asked to stand", 3);

@@ -1,0 +1,122 @@
+package io.raftlite.scenario;
+
+import static io.raftlite.scenario.Story.awaitBound;
+import static io.raftlite.scenario.Story.elect;
+import static io.raftlite.scenario.Story.ids;
+import static io.raftlite.scenario.Story.millis;
+import static io.raftlite.scenario.Story.number;
+import static io.raftlite.scenario.Story.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.NodeId;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
+import io.raftlite.sim.Registers;
+import io.raftlite.sim.SimServer;
+import io.raftlite.sim.Simulation;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Followers get the heartbeats of leader A, but cannot connect to it. */
+class UnreachableLeaderStoriesTest {
+    private static final NodeId A = NodeId.of("A");
+
+    private static Simulation ledByA(Simulation.Builder builder) {
+        Simulation cluster = builder.machine(Registers::new).start();
+        elect(cluster, "A");
+        awaitBound(cluster);
+        write(cluster, "set x 1");
+        cluster.run(millis(2_000));
+        assertThat(cluster.server("A").isLeader()).isTrue();
+        return cluster;
+    }
+
+    /** Reports the fault twice in each election timeout, like the transport. */
+    private static void report(Simulation cluster, int electionTimeouts, String... followers) {
+        for (int i = 0; i < 2 * electionTimeouts; i++) {
+            for (String follower : followers) {
+                cluster.server(follower).unreachable(A);
+                cluster.run(millis(250 / followers.length));
+            }
+        }
+    }
+
+    @ParameterizedTest(name = "leases: {0}, quiescent: {1}")
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void a_majority_elects_another_leader_that_stays(boolean leases, boolean sleeps) {
+        Simulation cluster = ledByA(
+                Simulation.of(3).config(config -> config.leaseReads(leases).sleeps(sleeps)));
+
+        report(cluster, 2, "B", "C");
+        SimServer next = cluster.awaitLeader();
+        long term = next.status().term();
+        report(cluster, 10, "B", "C");
+
+        assertThat(next.id()).isNotEqualTo(A);
+        assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
+        cluster.awaitCalm();
+    }
+
+    @ParameterizedTest(name = "{1} of {0}")
+    @CsvSource({"2, B", "3, B", "4, B C", "5, B C"})
+    void a_minority_leaves_the_leader_in_its_term(int size, String followers) {
+        Simulation cluster = ledByA(Simulation.of(size));
+        long term = cluster.server("A").status().term();
+
+        report(cluster, 10, followers.split(" "));
+
+        assertThat(cluster.servers()).allSatisfy(server -> {
+            assertThat(server.status().leader()).isEqualTo(A);
+            assertThat(server.status().term()).isEqualTo(term);
+        });
+    }
+
+    @Test
+    void a_follower_that_cannot_connect_still_counts_for_the_quorum() {
+        Simulation cluster = ledByA(Simulation.of(3));
+        cluster.server("C").crash();
+
+        report(cluster, 10, "B");
+
+        assertThat(cluster.server("A").isLeader()).isTrue();
+        assertThat(number(write(cluster, "add x 1"))).isEqualTo(2);
+    }
+
+    @Test
+    void faults_at_different_times_do_not_add_up() {
+        Simulation cluster = ledByA(Simulation.of(3));
+
+        report(cluster, 1, "B");
+        cluster.run(millis(500));
+        report(cluster, 1, "C");
+
+        assertThat(cluster.server("A").isLeader()).isTrue();
+    }
+
+    /** The followers are cut off while they challenge A, so that A does not learn of its successor. */
+    @Test
+    void a_challenge_does_not_break_the_lease_of_the_leader() {
+        for (int seed = 0; seed < 40; seed++) {
+            Simulation cluster = ledByA(Simulation.of(3).seed(seed).config(config -> config.leaseReads(true)));
+            Random random = new Random(seed);
+            report(cluster, 1, "B");
+            cluster.run(millis(random.nextInt(100)));
+            cluster.network().partition(ids("A"), ids("B", "C"));
+            while (!cluster.server("B").isLeader() && !cluster.server("C").isLeader()) {
+                cluster.server(random.nextBoolean() ? "B" : "C").unreachable(A);
+                cluster.run(millis(20));
+            }
+            write(cluster, "set x 2");
+
+            CompletableFuture<Applied> read = cluster.server("A").read(Registers.get("x"), Consistency.LEASE);
+            cluster.run(millis(1));
+
+            assertThat(read.isDone() && !read.isCompletedExceptionally())
+                    .as("A serves a read with seed %d", seed)
+                    .isFalse();
+        }
+    }
+}
