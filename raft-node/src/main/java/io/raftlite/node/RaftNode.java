@@ -15,6 +15,7 @@ import io.raftlite.node.api.MemberStatuses;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.Resources;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.Backups;
 import io.raftlite.node.calls.AnswerRelay;
 import io.raftlite.node.calls.Answering;
@@ -463,6 +464,12 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Deprecated
     public long restoreAny(Path backup) throws IOException {
         return new Backups(backups).restoreAny(backup);
+    }
+
+    @Override
+    @Deprecated
+    public String whoseBackup(Path backup) throws IOException {
+        return Backup.verify(backup).whose(birth.clusterName(), birth.cluster());
     }
 
     @Override

@@ -223,7 +223,7 @@ class NodeBackupTest {
         HttpResponse<String> refusal = HttpClient.newHttpClient()
                 .send(timid.POST(BodyPublishers.ofFile(file)).build(), BodyHandlers.ofString());
         assertThat(refusal.statusCode()).isEqualTo(409);
-        assertThat(refusal.body()).contains("confirm with force=true");
+        assertThat(refusal.body()).contains("confirm with force=true", "the backup belongs to this cluster");
         assertThat(text(leader(), written)).isEqualTo("oldnew");
 
         send(

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The operators' routes: members, leadership, snapshots, backups. */
@@ -186,18 +185,17 @@ public final class AdminHandlers {
                 leading -> node.capture().thenApply(backup -> Answer.stream("application/octet-stream", backup)));
     }
 
-    /** Only the state machine knows whether it holds data, so every restore needs the confirmation. */
-    Optional<Answer> refusalToRestore(ApiRequest request) {
-        return request.has(Parameter.FORCE)
-                ? Optional.empty()
-                : Optional.of(Problem.NOT_EMPTY.answer(
-                        "a restore replaces the whole state of the cluster; confirm with force=true", members));
-    }
-
     /** Blocks the calling thread. */
     CompletableFuture<Answer> restore(ApiRequest request) {
         Path file = request.file().orElseThrow(() -> new IllegalArgumentException("the body must be a backup"));
         try {
+            // Only the state machine knows whether it holds data, so every restore needs the confirmation.
+            if (!request.has(Parameter.FORCE)) {
+                return done(Problem.NOT_EMPTY.answer(
+                        "a restore replaces the whole state of the cluster, and " + node.whoseBackup(file)
+                                + "; confirm with force=true",
+                        members));
+            }
             long index = node.restoreAny(file);
             return done(Answer.json(json -> json.name("index").value(index)));
         } catch (IOException failure) {

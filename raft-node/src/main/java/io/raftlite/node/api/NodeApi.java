@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -104,7 +105,7 @@ public final class NodeApi implements HttpHandler {
                         "/api/v1/restore",
                         List.of(Parameter.FORCE),
                         Route.Intake.FILE,
-                        admin::refusalToRestore,
+                        request -> Optional.empty(),
                         admin::restore),
                 new Route(Need.READ, "GET", "/metrics", status::metrics),
                 new Route(Need.ADMIN, "GET", "/api/v1/diagnosis", status::diagnosis),

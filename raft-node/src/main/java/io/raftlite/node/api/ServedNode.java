@@ -106,4 +106,11 @@ public interface ServedNode {
      *     io.raftlite.RaftException} as its cause, if the restore failed. Nothing has changed in any case
      */
     long restoreAny(Path backup) throws IOException;
+
+    /**
+     * Returns a sentence that says to which cluster a backup belongs. Blocks.
+     *
+     * @throws IOException if the file is not a complete backup
+     */
+    String whoseBackup(Path backup) throws IOException;
 }

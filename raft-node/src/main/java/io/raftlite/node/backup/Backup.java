@@ -36,7 +36,18 @@ public record Backup(String clusterName, String origin, Snapshot content) {
     private static final int MAX_NAME_BYTES = 255;
 
     /** The cluster that a backup comes from. */
-    public record Header(String clusterName, String origin) {}
+    public record Header(String clusterName, String origin) {
+        /** Returns a sentence that says whose backup this is, from the view of the cluster that would restore it. */
+        public String whose(String ownName, String ownId) {
+            if (!clusterName.equals(ownName)) {
+                return "the backup belongs to the cluster '" + clusterName + "', this one is '" + ownName + "'";
+            }
+            return origin.split(" ", 2)[0].equals(ownId)
+                    ? "the backup belongs to this cluster, '" + ownName + "'"
+                    : "the backup belongs to another cluster that is also named '" + ownName
+                            + "', or to this one before a recovery";
+        }
+    }
 
     /** Returns the backup of a cluster's state, which has all entries up to {@code index}. */
     public static Backup of(String clusterName, String cluster, long index, Snapshot content) {

@@ -88,8 +88,7 @@ public final class Backups {
     public long restore(Path file) throws IOException {
         Backup.Header header = Backup.verify(file);
         if (!header.clusterName().equals(node.clusterName())) {
-            throw new IOException("the backup belongs to the cluster '" + header.clusterName() + "', this one is '"
-                    + node.clusterName() + "'");
+            throw new IOException(header.whose(node.clusterName(), ""));
         }
         return bringIn(file);
     }

@@ -75,21 +75,19 @@ public final class Restore {
         try {
             Backup.Header header = Backup.verify(file);
             NodeReport own = node.served().report();
-            boolean foreign = !header.clusterName().equals(own.clusterName());
-            if (foreign && !force) {
-                return done(Problem.WRONG_CLUSTER.answer(
-                        "the backup belongs to the cluster '" + header.clusterName() + "', this one is '"
-                                + own.clusterName() + "'",
-                        members));
+            String whose = header.whose(own.clusterName(), own.cluster());
+            if (!force && !header.clusterName().equals(own.clusterName())) {
+                String data = isEmpty() ? "" : "; its store is not empty, and force would replace that data too";
+                return done(Problem.WRONG_CLUSTER.answer(whose + data, members));
             }
             if (!force && !isEmpty()) {
-                return done(
-                        Problem.NOT_EMPTY.answer("the store of this cluster is not empty; nothing was done", members));
+                return done(Problem.NOT_EMPTY.answer(
+                        "the store of this cluster is not empty, and " + whose + "; nothing was done", members));
             }
             logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.origin());
             loads.begin();
             try {
-                return done(load(file, force));
+                return done(load(file, force, whose));
             } finally {
                 loads.end();
             }
@@ -108,7 +106,7 @@ public final class Restore {
         return io.raftlite.node.kv.Listing.decode(applied.result()).items().isEmpty();
     }
 
-    private Answer load(Path file, boolean force) throws IOException {
+    private Answer load(Path file, boolean force, String whose) throws IOException {
         StoreLoad load;
         Commands log = new Commands();
         try (InputStream content = Backup.content(file)) {
@@ -117,7 +115,7 @@ public final class Restore {
         }
         if (load.outcome() == Reply.Outcome.NOT_EQUAL) {
             return Problem.NOT_EMPTY.answer(
-                    "another client has written to the store meanwhile; the backup was not restored", members);
+                    "another client has written to the store meanwhile, so nothing was restored; " + whose, members);
         }
         if (load.outcome() != Reply.Outcome.OK) {
             return Problem.CONFLICT.answer("another restore has started meanwhile; this one was canceled", members);

@@ -135,6 +135,7 @@ class ApiBackupTest {
         cluster.submit("SET new=2");
 
         assertThat(problem(cluster.restore("", backup))).isEqualTo("409 not-empty");
+        assertThat(detail(cluster.restore("", backup))).contains("the backup belongs to this cluster, 'raft'");
         assertThat(problem(cluster.restore("?force=false", backup))).isEqualTo("409 not-empty");
         assertThat(items(cluster)).isEqualTo("[new=2, old=1]");
 
@@ -163,9 +164,22 @@ class ApiBackupTest {
             assertThat(problem(refusal)).isEqualTo("409 wrong-cluster");
             assertThat(detail(refusal)).isEqualTo("the backup belongs to the cluster 'raft', this one is 'berlin'");
             assertThat(items(other)).isEqualTo("[]");
+            other.submit("SET b=2");
+            assertThat(detail(other.restore("", backup))).contains("'berlin'", "its store is not empty");
 
             good(other.restore("?force", backup));
             assertThat(items(other)).isEqualTo("[a=1]");
+        }
+    }
+
+    @Test
+    void the_refusal_distinguishes_clusters_with_the_same_name() throws Exception {
+        byte[] backup = cluster.backup();
+
+        try (OneNode other = OneNode.start()) {
+            other.submit("SET b=2");
+
+            assertThat(detail(other.restore("", backup))).contains("another cluster that is also named 'raft'");
         }
     }
 
