@@ -19,8 +19,10 @@ import java.util.Optional;
  * @param outgoing the voters of the old half while joint, else empty; sorted, all of them members
  * @param recoveries how often the cluster was recovered from a lost quorum; a configuration from before a recovery
  *     never replaces one from after it
+ * @param logId the random identity of the log, which each configuration takes from the one before it; 0 until a member is
+ *     bound to its disk. If it is given as 0, it is derived from the incarnations
  */
-public record Configuration(List<Member> members, List<NodeId> outgoing, long recoveries) {
+public record Configuration(List<Member> members, List<NodeId> outgoing, long recoveries, long logId) {
     /**
      * The configuration of a server that waits for a cluster to contact it: it has no members, and the server starts no
      * election.
@@ -36,6 +38,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         members = members.stream().sorted().toList();
         outgoing = outgoing.stream().sorted().toList();
         EntryId.requireInRange("recoveries", recoveries);
+        logId = logId == LogId.NONE ? LogId.derived(members) : EntryId.requireInRange("log id", logId);
         if (members.size() > MAX_MEMBERS) {
             throw new IllegalArgumentException(
                     members.size() + " members are too many, at most " + MAX_MEMBERS + " are allowed");
@@ -60,6 +63,11 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
                 throw new IllegalArgumentException("leaving member " + member.id() + " is not an outgoing voter");
             }
         }
+    }
+
+    /** Creates a configuration whose log id is derived from the incarnations of its members. */
+    public Configuration(List<Member> members, List<NodeId> outgoing, long recoveries) {
+        this(members, outgoing, recoveries, LogId.NONE);
     }
 
     /** Returns a simple configuration of voters whose addresses are their ids. */
@@ -132,7 +140,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
                 union.add(member.as(Member.Kind.LEAVING));
             }
         }
-        return new Configuration(union, voters(), recoveries);
+        return new Configuration(union, voters(), recoveries, logId);
     }
 
     /** Returns the new half of a joint configuration. */
@@ -142,7 +150,8 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
                         .filter(member -> member.kind() != Member.Kind.LEAVING)
                         .toList(),
                 List.of(),
-                recoveries);
+                recoveries,
+                logId);
     }
 
     /** Returns this configuration with {@code member} added, or replacing the one with the same id. */
@@ -150,13 +159,18 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         List<Member> changed = new ArrayList<>(members);
         changed.removeIf(other -> other.id().equals(member.id()));
         changed.add(member);
-        return new Configuration(changed, outgoing, recoveries);
+        return new Configuration(changed, outgoing, recoveries, logId);
     }
 
     /** Returns this configuration without the member {@code id}. */
     Configuration without(NodeId id) {
         return new Configuration(
-                members.stream().filter(member -> !member.id().equals(id)).toList(), outgoing, recoveries);
+                members.stream().filter(member -> !member.id().equals(id)).toList(), outgoing, recoveries, logId);
+    }
+
+    /** Returns this configuration with another log id; with 0, as release 1.1 reads and writes it. */
+    public Configuration withLogId(long other) {
+        return new Configuration(members, outgoing, recoveries, other);
     }
 
     /**
@@ -171,11 +185,13 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
      *        u8   kind: 0 voter, 1 learner, 2 joining, 3 leaving
      *        u64  incarnation, 0 for none, {@link Member#NO_DISK} for a disk that forgot entries
      *   u16  number of outgoing voters, then for each: u16 its place among the members, from 0
+     *   u64  log id; left out if it is the derived one. Release 1.1 stops reading before it
      * </pre>
      */
     public ByteBuffer encode() {
         List<byte[]> texts = new ArrayList<>();
-        int size = 1 + 8 + 2 + 2 + 2 * outgoing.size();
+        boolean hasOwnId = logId != LogId.derived(members);
+        int size = 1 + 8 + 2 + 2 + 2 * outgoing.size() + (hasOwnId ? 8 : 0);
         for (Member member : members) {
             texts.add(member.id().value().getBytes(StandardCharsets.UTF_8));
             texts.add(member.address().getBytes(StandardCharsets.UTF_8));
@@ -197,6 +213,9 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         for (NodeId id : outgoing) {
             out.putShort((short) ids.indexOf(id));
         }
+        if (hasOwnId) {
+            out.putLong(logId);
+        }
         return out.flip();
     }
 
@@ -205,7 +224,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
     }
 
     /**
-     * Decodes the result of {@link #encode}, and moves the position behind it.
+     * Decodes the result of {@link #encode}, which must be the rest of the buffer, and moves the position behind it.
      *
      * @throws IllegalArgumentException if the bytes are not a configuration, or one of a newer version
      */
@@ -229,7 +248,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
             for (int i = 0; i < outgoingCount; i++) {
                 outgoing.add(members.get(Short.toUnsignedInt(in.getShort())).id());
             }
-            return new Configuration(members, outgoing, recoveries);
+            return new Configuration(members, outgoing, recoveries, in.remaining() < 8 ? LogId.NONE : in.getLong());
         } catch (BufferUnderflowException | IndexOutOfBoundsException cut) {
             throw new IllegalArgumentException("configuration is cut short", cut);
         }

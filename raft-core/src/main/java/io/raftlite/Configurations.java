@@ -42,7 +42,7 @@ final class Configurations {
     void hash(StateHash hash) {
         hash.add(stack.size());
         for (At at : stack) {
-            hash.add(at.index).add(at.configuration.recoveries());
+            hash.add(at.index).add(at.configuration.recoveries()).add(at.configuration.logId());
             at.configuration.members().forEach(member -> hash.add(member.id())
                     .add(member.kind().code())
                     .add(member.incarnation()));

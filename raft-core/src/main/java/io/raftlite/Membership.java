@@ -98,9 +98,14 @@ final class Membership {
         server.fail(request, 1, cause);
     }
 
-    private void append(Configuration configuration) {
+    private void append(Configuration next) {
+        Configuration configuration = hasLogId() ? next : next.withLogId(LogId.original(next.members()));
         server.append(Entry.of(
                 server.nextId(), server.log().lastTimeMillis(), Entry.Type.CONFIGURATION, configuration.encode()));
+    }
+
+    private boolean hasLogId() {
+        return server.configuration().logId() != LogId.NONE;
     }
 
     /** Takes the next step of a change, if the configuration and the progress of the peers require one. */
@@ -173,7 +178,8 @@ final class Membership {
 
     /**
      * Records the incarnations with which members have answered. It waits until all have answered, or for an election
-     * timeout, so that a new cluster needs one entry for this, and not one for each member.
+     * timeout, so that a new cluster needs one entry for this, and not one for each member. It does not wait once a log
+     * without an id has commands: nothing would distinguish them from those of another log.
      *
      * <p>Until a voter's incarnation is recorded, its first start cannot be distinguished from a restart with a lost
      * disk. In this time a lost disk violates the assumptions of the protocol, as in Raft in general: the server may
@@ -204,7 +210,8 @@ final class Membership {
             all &= bound.incarnation() != 0;
             next = bound.equals(member) ? next : next.with(bound);
         }
-        return all || now >= bindAtNanos ? next : current;
+        boolean isUrgent = !hasLogId() && server.log().lastIndex() > noOpIndex;
+        return all || isUrgent || now >= bindAtNanos ? next : current;
     }
 
     private Member boundAsHeard(Member member) {

@@ -516,7 +516,8 @@ final class Server {
                 eligibility.isParked(),
                 leaderSilenceNanos(),
                 role.peers(sleep.lastAwakeNanos(now())),
-                sleep.isAsleep());
+                sleep.isAsleep(),
+                configurations.at(commitIndex()).configuration().logId());
     }
 
     private long leaderSilenceNanos() {

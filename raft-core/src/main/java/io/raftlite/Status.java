@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  *     stale read here is at most this old. {@link Long#MAX_VALUE} if there was none
  * @param peers a leader's view of the other members, sorted by id; empty at other servers
  * @param asleep whether it has stopped its timer, because nothing happens in its cluster; see {@link RaftConfig#sleeps}
+ * @param logId the {@linkplain Configuration#logId identity of its log}; 0 until it knows that one is committed. A cluster
+ *     that is founded again has another one. It may also change with a recovery, or while members run release 1.1
  */
 public record Status(
         NodeId self,
@@ -38,7 +40,8 @@ public record Status(
         boolean parked,
         long leaderSilenceNanos,
         List<Peer> peers,
-        boolean asleep) {
+        boolean asleep,
+        long logId) {
 
     /** The role of a server. */
     public enum RoleName {
@@ -143,6 +146,48 @@ public record Status(
                 false);
     }
 
+    /** The status of a server that does not know the id of its log. */
+    public Status(
+            NodeId self,
+            RoleName role,
+            long term,
+            NodeId votedFor,
+            NodeId leader,
+            long commitIndex,
+            long appliedIndex,
+            long lastIndex,
+            long durableIndex,
+            Configuration configuration,
+            long configurationIndex,
+            EntryId snapshot,
+            long firstIndex,
+            NodeId transferTarget,
+            boolean parked,
+            long leaderSilenceNanos,
+            List<Peer> peers,
+            boolean asleep) {
+        this(
+                self,
+                role,
+                term,
+                votedFor,
+                leader,
+                commitIndex,
+                appliedIndex,
+                lastIndex,
+                durableIndex,
+                configuration,
+                configurationIndex,
+                snapshot,
+                firstIndex,
+                transferTarget,
+                parked,
+                leaderSilenceNanos,
+                peers,
+                asleep,
+                LogId.NONE);
+    }
+
     /** Returns the status after a time in which this server has heard nothing. */
     public Status after(long nanos) {
         return new Status(
@@ -163,7 +208,8 @@ public record Status(
                 parked,
                 leaderSilenceNanos == Long.MAX_VALUE ? Long.MAX_VALUE : leaderSilenceNanos + nanos,
                 peers,
-                asleep);
+                asleep,
+                logId);
     }
 
     /** Returns the status of a server that has not started. */

@@ -71,6 +71,37 @@ class IdentityTest {
     }
 
     @Test
+    void a_log_with_commands_gets_its_id_at_once_and_keeps_it() {
+        TestServer leader = named();
+        leader.propose(1, "x");
+        assertThat(leader.status().logId()).isZero();
+
+        leader.settle(B);
+        long id = leader.status().logId();
+        leader.live(Duration.ofMillis(500), B, C);
+
+        Configuration later = leader.status().configuration();
+        assertThat(later.members()).extracting(Member::incarnation).containsExactly(11L, 22L, 33L);
+        assertThat(id).isOdd().isEqualTo(leader.status().logId());
+        assertThat(Configuration.decode(later.encode()).logId()).isEqualTo(id);
+    }
+
+    @Test
+    void a_configuration_of_release_1_1_has_an_id_that_follows_from_its_disks() {
+        Configuration old = Configuration.ofMembers(
+                List.of(Member.of(A, "a", Member.Kind.VOTER).boundTo(11)));
+        Configuration foundedAgain = Configuration.ofMembers(
+                List.of(Member.of(A, "a", Member.Kind.VOTER).boundTo(12)));
+        Configuration grown = old.with(Member.of(B, "b", Member.Kind.LEARNER).boundTo(22));
+
+        assertThat(old.logId()).isEven().isNotIn(0L, foundedAgain.logId());
+        assertThat(Configuration.decode(grown.encode()).logId()).isEqualTo(old.logId());
+        // Release 1.1 reads the same bytes as before, and ignores the rest.
+        assertThat(grown.encode().limit(grown.encode().limit() - Long.BYTES))
+                .isEqualTo(grown.withLogId(0).encode());
+    }
+
+    @Test
     void a_wiped_disk_in_the_place_of_a_bound_member_is_not_heard() {
         TestServer leader = named();
         leader.settle(B, C);

@@ -27,6 +27,8 @@ final class LastStatus {
                 NodeId.NONE,
                 last.parked(),
                 last.leaderSilenceNanos(),
-                List.of());
+                List.of(),
+                false,
+                last.logId());
     }
 }

@@ -250,12 +250,21 @@ public final class SnapshotFiles {
     private void finish(Incoming incoming) throws IOException {
         incoming.file.force();
         SnapshotMeta found = verify(disk, incoming.name);
-        if (!found.equals(incoming.snapshot)) {
+        if (!withoutLogId(found).equals(withoutLogId(incoming.snapshot))) {
             throw new StorageException("the received snapshot is of " + found.last() + " and not of "
                     + incoming.snapshot.last() + ", or of another configuration");
         }
         disk.rename(incoming.name, SnapshotFormat.fileName(found.last()));
         disk.forceDirectory();
+    }
+
+    /** A leader of release 1.1 leaves the log id out of its offer, even if the file has one. */
+    private static SnapshotMeta withoutLogId(SnapshotMeta meta) {
+        return new SnapshotMeta(
+                meta.last(),
+                meta.timeMillis(),
+                meta.configurationIndex(),
+                meta.configuration().withLogId(0));
     }
 
     /** A snapshot's file that is being sent. Used by one thread at a time. */

@@ -96,7 +96,7 @@ final class JsonDecoder {
                 id("lastIncluded"),
                 fields.numberOrZero("timeMillis"),
                 fields.numberOrZero("configurationIndex"),
-                configuration);
+                configuration.withLogId(fields.numberOrZero("logId")));
     }
 
     /** Reads the answer to {@code request}, which determines the kind of message. */

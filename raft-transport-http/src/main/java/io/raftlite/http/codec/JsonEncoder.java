@@ -110,8 +110,11 @@ final class JsonEncoder implements Message.Handler {
         json.addProperty("lastIncludedTerm", snapshot.last().term());
         unlessZero("timeMillis", snapshot.timeMillis());
         json.addProperty("configurationIndex", snapshot.configurationIndex());
+        // Release 1.1 refuses a log id within this field.
         json.addProperty(
-                "configuration", JsonEntries.base64(snapshot.configuration().encode()));
+                "configuration",
+                JsonEntries.base64(snapshot.configuration().withLogId(0).encode()));
+        unlessZero("logId", snapshot.configuration().logId());
         json.addProperty("session", offer.session());
         unlessZero("readSequence", offer.readSequence());
     }

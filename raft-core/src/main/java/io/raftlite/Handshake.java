@@ -1,0 +1,78 @@
+package io.raftlite;
+
+/**
+ * What a server tells a peer about its disk and its log, so that the peer can {@linkplain #judge judge} its requests before they
+ * reach {@link Raft#receive}. The protocol takes equal indexes and terms for equal entries, which holds only within one log:
+ *
+ * <pre>
+ *   A, B   1 1 1 1 1   lost their disks, founded the cluster again, and count from term 1
+ *   C      1 1 1       has the old log; it would keep its three entries, and append the last two of the new log
+ * </pre>
+ *
+ * @param incarnation the server's own incarnation
+ * @param peerIncarnation the incarnation to which its configuration binds the peer; 0 for none
+ * @param logId its {@link Status#logId}; 0 if it knows none, or its release sends none
+ * @param configurationIndex the index of its newest configuration; 0 if it does not say
+ */
+public record Handshake(long incarnation, long peerIncarnation, long logId, long configurationIndex) {
+    /** What a server does with the requests of a sender. */
+    public enum Verdict {
+        /** They are handled. */
+        ADMITTED,
+        /**
+         * Nothing shows that the sender has the receiver's log. It may ask for pre-votes, which change nothing. For other
+         * requests it needs a new handshake.
+         */
+        PRE_VOTES_ONLY,
+        /** They are refused: the sender has another log. */
+        OTHER_LOG,
+        /** They are refused: the sender knows the receiver with another disk. */
+        RECEIVER_WIPED,
+        /** They are refused: the receiver knows the sender with another disk. */
+        SENDER_WIPED;
+
+        /** Returns whether a request may be passed to the protocol. */
+        public boolean allows(Message request) {
+            return this == ADMITTED || (this == PRE_VOTES_ONLY && request instanceof Message.PreVoteRequest);
+        }
+    }
+
+    /** Returns what a server with this status and incarnation tells {@code peer}. */
+    public static Handshake of(Status status, long incarnation, NodeId peer) {
+        long bound =
+                status.configuration().member(peer).map(Member::incarnation).orElse(0L);
+        return new Handshake(incarnation, bound, status.logId(), status.configurationIndex());
+    }
+
+    /** Judges the requests of a sender. This handshake is the receiver's, for that sender. */
+    public Verdict judge(Handshake sender) {
+        boolean isSameLog = isSameLog(sender);
+        if (!isSameLog && logId != LogId.NONE && sender.logId != LogId.NONE) {
+            return Verdict.OTHER_LOG;
+        }
+        if (sender.peerIncarnation != 0 && sender.peerIncarnation != incarnation) {
+            return Verdict.RECEIVER_WIPED;
+        }
+        // A sender with a newer configuration may have been removed and added again with this disk since ours. Only
+        // within
+        // one log does a higher index mean newer.
+        boolean isAhead = isSameLog && sender.configurationIndex > configurationIndex;
+        if (peerIncarnation != 0 && peerIncarnation != sender.incarnation && !isAhead) {
+            return Verdict.SENDER_WIPED;
+        }
+        return isSameLog || logId == LogId.NONE ? Verdict.ADMITTED : Verdict.PRE_VOTES_ONLY;
+    }
+
+    /**
+     * Returns whether the two servers are known to have one log. Two original ids decide that. Else an incarnation is evidence
+     * too: a leader binds only a disk that has admitted it.
+     */
+    private boolean isSameLog(Handshake sender) {
+        if (LogId.isOriginal(logId) && LogId.isOriginal(sender.logId)) {
+            return logId == sender.logId;
+        }
+        return (logId != LogId.NONE && logId == sender.logId)
+                || (peerIncarnation != 0 && peerIncarnation == sender.incarnation)
+                || (sender.peerIncarnation != 0 && sender.peerIncarnation == incarnation);
+    }
+}
