@@ -175,6 +175,7 @@ final class Engine {
             transport.members(peerings);
         }
         transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
+        transport.log(status);
         sessions = replica.sessions();
         meters.turn(status, System.nanoTime());
         to.publish(status);

@@ -1,6 +1,8 @@
 package io.raftlite.http;
 
 import io.raftlite.Envelope;
+import io.raftlite.Handshake;
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
 import io.undertow.server.ServerConnection;
@@ -48,8 +50,9 @@ final class Admission {
      */
     Optional<Refusal> refusal(ServerConnection sender, WireHeaders headers) {
         return MemberCertificates.refusal(security, sender)
-                .or(() ->
-                        refusal(headers).map(wrong -> certificates.isOfStranger(sender) ? wrong.forStranger() : wrong))
+                .or(() -> refusal(headers)
+                        .map(wrong ->
+                                certificates.isOfStranger(sender) ? wrong.forStranger() : reported(headers, wrong)))
                 .or(() -> certificates.refusal(sender, headers))
                 .or(() -> isForMembers
                                 && !peers.get().containsKey(headers.envelope().from())
@@ -70,17 +73,44 @@ final class Admission {
         if (envelope.from().equals(identity.self())) {
             return Optional.of(Refusal.sameId(identity.self()));
         }
-        if (headers.toIncarnation() != WireHeaders.UNBOUND && headers.toIncarnation() != identity.incarnation()) {
-            return Optional.of(notTheSame(headers.toIncarnation()));
+        Optional<Peer> peer = peer(headers);
+        return switch (verdict(headers)) {
+            case OTHER_LOG -> Optional.of(Refusal.otherLog(envelope.from(), identity.self()));
+            case RECEIVER_WIPED -> Optional.of(notTheSame(headers.toIncarnation()));
+            case SENDER_WIPED -> Optional.of(Refusal.wiped(envelope.from(), bound(headers), envelope.incarnation()));
+            case ADMITTED, PRE_VOTES_ONLY ->
+                peer.flatMap(member -> member.refusal(headers))
+                        .or(() -> names.refusal(envelope.from(), headers.name()));
+        };
+    }
+
+    /**
+     * Returns whether a request may reach the protocol. The headers of a stream are those of its opening, so each request is
+     * judged again. A sender without a run is no node, and has no log that could differ.
+     */
+    boolean allows(WireHeaders headers, Message request) {
+        return headers.run() == WireHeaders.NO_RUN || verdict(headers).allows(request);
+    }
+
+    private Handshake.Verdict verdict(WireHeaders headers) {
+        return self.handshake(bound(headers)).judge(headers.handshake());
+    }
+
+    private long bound(WireHeaders headers) {
+        Peer peer = peers.get().get(headers.envelope().from());
+        return peer == null ? WireHeaders.UNBOUND : peer.peering().incarnation();
+    }
+
+    private Optional<Peer> peer(WireHeaders headers) {
+        return Optional.ofNullable(peers.get().get(headers.envelope().from()));
+    }
+
+    /** A node that starts no elections sends nothing, so only the requests that it refuses can show its operator the cause. */
+    private Refusal reported(WireHeaders headers, Refusal refusal) {
+        if (refusal.isForOtherData() && verdict(headers) != Handshake.Verdict.RECEIVER_WIPED) {
+            peer(headers).ifPresent(peer -> peer.refusedHere(refusal));
         }
-        Peer peer = peers.get().get(envelope.from());
-        // A sender that knows a newer configuration may have been removed and added again with this disk since ours.
-        if (peer != null && !peer.peering().admits(envelope.incarnation()) && !self.isBehind(headers)) {
-            return Optional.of(Refusal.wiped(peer.id(), peer.peering().incarnation(), envelope.incarnation()));
-        }
-        return Optional.ofNullable(peer)
-                .flatMap(member -> member.refusal(headers))
-                .or(() -> names.refusal(envelope.from(), headers.name()));
+        return refusal;
     }
 
     private Refusal notTheSame(long toIncarnation) {

@@ -2,6 +2,7 @@ package io.raftlite.http;
 
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.http.codec.Rpc;
 import io.raftlite.http.codec.WireHeaders;
@@ -31,6 +32,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final Identity identity;
     private final Introduction self;
     private final Mailbox mailbox = new Mailbox();
+    private final FoundingGate gate;
     private final Router router = new Router();
     private final Object membership = new Object();
     private final Resources resources;
@@ -114,8 +116,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
         this.guests = new Inbound(resources.timeouts());
         this.common = new Lanes.Common(self, resources);
         NameRegistry names = new NameRegistry(identity, this::members);
-        this.shared = new Peer.Shared(
-                self, names, mailbox, resources.timer(), resources.timeouts(), guests, copied::complete);
+        this.gate = new FoundingGate(identity.name(), mailbox, this::members);
+        this.shared =
+                new Peer.Shared(self, names, gate, resources.timer(), resources.timeouts(), guests, copied::complete);
         members(members);
         if (links == null) {
             resources.timer().every(resources.timeouts().sweep(), this::sweep);
@@ -178,6 +181,16 @@ public final class HttpTransport implements Transport, AutoCloseable {
      */
     public void configuration(long index, boolean isCommitted) {
         self.knows(index, isCommitted);
+    }
+
+    /**
+     * Takes the id of the log from this node's status, and whether the log is empty; call it whenever these may have changed.
+     * Peers with another log are then refused, and an empty node founds no cluster while a peer has committed data.
+     */
+    public void log(Status status) {
+        self.logId(status.logId());
+        boolean isEmpty = status.configurationIndex() == 0 && status.lastIndex() < status.firstIndex();
+        gate.log(isEmpty, status.lastIndex());
     }
 
     /** Adds an address at which a member may be; it is used once the member has identified itself there. */

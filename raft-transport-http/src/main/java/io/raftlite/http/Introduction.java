@@ -1,6 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.Envelope;
+import io.raftlite.Handshake;
 import io.raftlite.http.codec.AppendOrder;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
@@ -8,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Writes the sender's headers into every message of this node: its identity, the run of its process, its address, the
- * newest configuration that it has, and the frames that it reads.
+ * id of its log, the newest configuration that it has, and the frames that it reads.
  */
 final class Introduction {
     private final Identity identity;
@@ -16,6 +17,7 @@ final class Introduction {
     private volatile Optional<URI> address = Optional.empty();
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long certainConfiguration = Doubles.NOTHING_CERTAIN;
+    private volatile long logId;
 
     Introduction(Identity identity, long run) {
         this.identity = identity;
@@ -46,9 +48,16 @@ final class Introduction {
         return certainConfiguration;
     }
 
-    /** Returns whether another node says that it has a newer configuration than this one. */
-    boolean isBehind(WireHeaders other) {
-        return other.configuration() != WireHeaders.ANY_CONFIGURATION && other.configuration() > configuration;
+    /** Sets the committed id of this node's log. */
+    void logId(long id) {
+        if (id != logId) {
+            logId = id;
+        }
+    }
+
+    /** Returns this node's handshake for a peer that it knows with this incarnation. */
+    Handshake handshake(long peerIncarnation) {
+        return new Handshake(identity.incarnation(), peerIncarnation, logId, configuration);
     }
 
     /** @param toIncarnation the one that the receiver must have, or {@link WireHeaders#UNBOUND} */
@@ -62,6 +71,7 @@ final class Introduction {
                 order,
                 address,
                 configuration,
-                WireHeaders.FRAMES_READ);
+                WireHeaders.FRAMES_READ,
+                logId);
     }
 }

@@ -22,7 +22,7 @@ final class Peer {
     private final NodeId id;
     private final Introduction self;
     private final NameRegistry names;
-    private final Mailbox mailbox;
+    private final FoundingGate inbox;
     private final Timer timer;
     private final Lanes lanes;
     private final PeerHealth contact;
@@ -34,6 +34,7 @@ final class Peer {
     private final Consumer<String> copied;
     private final Inbound guests;
     private volatile Peering peering;
+    private volatile FoundingGate.PeerLog log = FoundingGate.PeerLog.UNKNOWN;
     private volatile long knockedNanos = System.nanoTime() - KNOCK_NANOS;
 
     /**
@@ -47,7 +48,7 @@ final class Peer {
     record Shared(
             Introduction self,
             NameRegistry names,
-            Mailbox mailbox,
+            FoundingGate inbox,
             Timer timer,
             Timeouts timeouts,
             Inbound guests,
@@ -57,7 +58,7 @@ final class Peer {
         this.id = id;
         this.self = shared.self();
         this.names = shared.names();
-        this.mailbox = shared.mailbox();
+        this.inbox = shared.inbox();
         this.timer = shared.timer();
         this.peering = peering;
         this.guests = shared.guests();
@@ -66,7 +67,7 @@ final class Peer {
         this.contact = new PeerHealth(self.identity().name(), id, peering.address());
         this.inbound = new Inbound(shared.timeouts());
         this.appends = new Resequencer<>(
-                mailbox::receive, shared.timeouts().gap().toNanos(), BulkLane.MAX_MESSAGES, MAX_HELD_BYTES);
+                inbox::receive, shared.timeouts().gap().toNanos(), BulkLane.MAX_MESSAGES, MAX_HELD_BYTES);
         this.lanes = lanes.apply(new Outcome());
     }
 
@@ -89,6 +90,20 @@ final class Peer {
 
     Peering peering() {
         return peering;
+    }
+
+    FoundingGate.PeerLog log() {
+        return log;
+    }
+
+    /** Checks who is at its address, without a message to send. */
+    void probe() {
+        lanes.knock();
+    }
+
+    /** Records that a request of this peer was refused. */
+    void refusedHere(Refusal refusal) {
+        contact.refusedHere(refusal, System.nanoTime());
     }
 
     /** Returns where it was reached last, or should be. */
@@ -173,7 +188,7 @@ final class Peer {
         if (order.isPresent() && message instanceof Message.AppendRequest) {
             giveUpIn(appends.offer(headers.run(), order.get(), message, bytes, System.nanoTime()));
         } else {
-            mailbox.receive(message);
+            inbox.receive(message);
         }
     }
 
@@ -190,12 +205,12 @@ final class Peer {
 
     /** Called when the stream with this peer's heartbeats and votes has ended. */
     void streamEnded() {
-        mailbox.disconnected(id);
+        inbox.disconnected(id);
     }
 
     void connectionClosed(Object connection) {
         if (connections.closed(connection)) {
-            mailbox.disconnected(id);
+            inbox.disconnected(id);
         }
     }
 
@@ -261,6 +276,20 @@ final class Peer {
             } else {
                 missed(startedNanos, false);
             }
+            ended(hasData(headers));
+        }
+
+        /** A leader appends a configuration only after it has committed an entry. */
+        private static boolean hasData(WireHeaders headers) {
+            return headers.handshake().configurationIndex() > 0;
+        }
+
+        private void ended(boolean hasData) {
+            FoundingGate.PeerLog now = hasData ? FoundingGate.PeerLog.COMMITTED : FoundingGate.PeerLog.NONE;
+            if (now != log) {
+                log = now;
+                inbox.requestEnded();
+            }
         }
 
         @Override
@@ -270,7 +299,7 @@ final class Peer {
                 whereabouts.stays(now);
                 contact.accepted(now);
                 present(headers, now);
-                mailbox.receive(answer);
+                inbox.receive(answer);
             }
         }
 
@@ -296,6 +325,7 @@ final class Peer {
         @Override
         public void refused(Refusal refusal, long startedNanos) {
             contact.refused(refusal, System.nanoTime());
+            ended(refusal.isForOtherData());
             lanes.present();
             if (refusal.code().equals(Refusal.COPIED)) {
                 copied.accept(refusal.sentence());
@@ -314,8 +344,9 @@ final class Peer {
             if (!tells || failure == Failure.CANCELED) {
                 return;
             }
+            ended(false);
             if (contact.failed(failure, reason, startedNanos, System.nanoTime())) {
-                mailbox.disconnected(id);
+                inbox.disconnected(id);
             }
             missed(startedNanos, failure == Failure.TIMEOUT);
         }

@@ -129,6 +129,10 @@ public final class PeerHandler implements HttpHandler {
             responder.refuse(exchange, Refusal.malformed(e.sentence()));
             return;
         }
+        if (!admission.allows(headers, message)) {
+            responder.unanswered(exchange);
+            return;
+        }
         if (message instanceof Message.TimeoutNow) {
             transport.receive(headers, message);
             responder.unanswered(exchange);

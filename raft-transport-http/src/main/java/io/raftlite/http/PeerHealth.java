@@ -37,6 +37,8 @@ final class PeerHealth {
     private long presentNanos;
     private String name = "";
     private String lastRefusal = "";
+    private String refusedHere = "";
+    private long refusedHereNanos = System.nanoTime() - REPEAT_NANOS;
     private long run = WireHeaders.NO_RUN;
     private long frames = NOTHING_HEARD;
 
@@ -47,7 +49,8 @@ final class PeerHealth {
     }
 
     synchronized PeerStatus status() {
-        return new PeerStatus(id, url, name, reach == Reach.REACHABLE, lastRefusal);
+        return new PeerStatus(
+                id, url, name, reach == Reach.REACHABLE, lastRefusal.isEmpty() ? refusedHere : lastRefusal);
     }
 
     /** Sets the peer's new address; what was known about the old one is forgotten. */
@@ -91,6 +94,7 @@ final class PeerHealth {
         if (!headers.name().isEmpty()) {
             name = headers.name();
         }
+        refusedHere = "";
         frames = headers.frames();
         boolean isRestart = run != WireHeaders.NO_RUN && headers.run() != WireHeaders.NO_RUN && headers.run() != run;
         if (headers.run() != WireHeaders.NO_RUN) {
@@ -143,6 +147,15 @@ final class PeerHealth {
     /** Records that an answer of the peer was refused here; warns as above. */
     synchronized void disbelieved(Refusal refusal, long now) {
         warn("rejects the answers of", refusal, now);
+    }
+
+    /** Records that a request of the peer was refused here; warns once in a while. */
+    synchronized void refusedHere(Refusal refusal, long now) {
+        refusedHere = refusal.sentence();
+        if (lastRefusal.isEmpty() && now - refusedHereNanos >= REPEAT_NANOS) {
+            refusedHereNanos = now;
+            logger.warn("{} refuses peer={} url={} reason=\"{}\"", self, label(), url, refusedHere);
+        }
     }
 
     private void warn(String event, Refusal refusal, long now) {

@@ -22,8 +22,10 @@ record Refusal(int status, String code, String title, String detail, String hint
     private static final String OTHER_FORM =
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
-    private static final Set<String> ANOTHER =
-            Set.of("misdirected", "foreign-cluster", "duplicate-id", "wiped", "not-a-node", EncryptedOnly.CODE);
+    private static final String WIPED = "wiped";
+    private static final String OTHER_LOG = "other-log";
+    private static final Set<String> ANOTHER = Set.of(
+            "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, "not-a-node", EncryptedOnly.CODE);
 
     /** The code for a process that runs with a copy of a member's data. */
     static final String COPIED = "copied";
@@ -65,7 +67,7 @@ record Refusal(int status, String code, String title, String detail, String hint
         }
         return new Refusal(
                 409,
-                "wiped",
+                WIPED,
                 "Member lost its data",
                 "member " + Quote.of(id.value()) + " has incarnation " + bound + ", but the node there now has " + other
                         + ": its data directory was wiped or replaced, so its votes and its log are lost",
@@ -76,12 +78,30 @@ record Refusal(int status, String code, String title, String detail, String hint
     private static Refusal forgetful(NodeId id) {
         return new Refusal(
                 409,
-                "wiped",
+                WIPED,
                 "Member forgot entries",
                 "member " + Quote.of(id.value())
                         + " forgot entries that it had confirmed: it was started on an old copy"
                         + " of its data, or its disk lost writes",
                 "remove the member and add it again, or replace it");
+    }
+
+    static Refusal otherLog(NodeId sender, NodeId self) {
+        return new Refusal(
+                409,
+                OTHER_LOG,
+                "Member has another log",
+                Quote.of(sender.value()) + " and " + Quote.of(self.value())
+                        + " have different logs: a majority lost or deleted its data, and founded the cluster again; the"
+                        + " old data is untouched",
+                "to go back to it, stop all nodes, run 'raft-node recover --data DIR --members ID,…' on those that have"
+                        + " it, and let the others --join with an empty --data; to give it up, stop the nodes that have it,"
+                        + " move their data away, and start them again");
+    }
+
+    /** Returns whether the node that refuses knows other disks, which shows that it has committed data. */
+    boolean isForOtherData() {
+        return code.equals(WIPED) || code.equals(OTHER_LOG);
     }
 
     /** @param other where the member itself is */

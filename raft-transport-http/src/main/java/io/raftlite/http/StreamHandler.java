@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.FrameReader;
 import io.raftlite.http.codec.MalformedException;
@@ -78,6 +79,7 @@ final class StreamHandler implements HttpHandler {
         private final WireHeaders headers;
         private final Answers answers;
         private final FrameReader frames;
+        private boolean needsHandshake;
 
         /** @param probed called for a probe */
         Requests(Lane lane, WireHeaders headers, Answers answers, Runnable probed) {
@@ -93,12 +95,22 @@ final class StreamHandler implements HttpHandler {
         }
 
         void read(ByteBuffer bytes) throws MalformedException {
-            frames.read(bytes, message -> transport.receive(headers, message));
+            frames.read(bytes, this::receive);
+        }
+
+        private void receive(Message request) {
+            if (admission.allows(headers, request)) {
+                transport.receive(headers, request);
+            } else {
+                needsHandshake = true;
+            }
         }
 
         /** Returns whether the sender would still be accepted. */
         boolean isAccepted() {
-            return !transport.isClosed() && admission.refusal(headers).isEmpty();
+            return !needsHandshake
+                    && !transport.isClosed()
+                    && admission.refusal(headers).isEmpty();
         }
 
         /** Ends the stream; nothing happens if it has ended already. */

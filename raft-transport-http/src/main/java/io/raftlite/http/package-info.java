@@ -15,6 +15,7 @@
  *                              {@link JsonLanes} with readable requests
  * From another member
  *   {@link Admission}          refuses what is not meant for this node, and {@link Refusal} says why
+ *   {@link FoundingGate}       withholds pre-votes from an empty node while a member has data
  *   {@link StreamHandler}      accepts its streams
  *   {@link Resequencer}        restores the order of its appends
  *   {@link Inbound}            its requests that wait for an answer

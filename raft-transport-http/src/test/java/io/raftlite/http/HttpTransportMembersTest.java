@@ -232,6 +232,7 @@ class HttpTransportMembersTest {
         b.join(a);
         a.core = Messages::yes;
         a.transport().members(Map.of(b.id(), new Peering(b.url(), 7)));
+        b.transport().members(Map.of(a.id(), new Peering(a.url(), a.incarnation)));
         a.transport().configuration(4, true);
         b.transport().configuration(4, true);
         b.send(preVoteRequest(b, a, 1));

@@ -41,7 +41,8 @@ class InboundStreamsTest {
 
     private static WireHeaders from(String sender) {
         Envelope envelope = new Envelope("c", NodeId.of(sender), NodeId.of("B"), 1, 0, 0);
-        return new WireHeaders(envelope, sender, 1, 7, WireHeaders.UNBOUND, Optional.empty(), Optional.empty(), 0, 13);
+        return new WireHeaders(
+                envelope, sender, 1, 7, WireHeaders.UNBOUND, Optional.empty(), Optional.empty(), 0, 13, 0);
     }
 
     @Test

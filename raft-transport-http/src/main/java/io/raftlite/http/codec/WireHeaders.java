@@ -2,6 +2,7 @@ package io.raftlite.http.codec;
 
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
+import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The headers of each request and answer. They keep the bodies as in the paper.
  *
  * <p>The six headers of the envelope are required. Optional are the protocol version, the sender's name for people, the
- * number of its run (random at each start of its process), its address, the newest configuration that it has, the frames
+ * number of its run (random at each start of its process), its address, the id of its log, the newest configuration in it, the frames
  * that it reads, the incarnation that the receiver must have and, within a run, the order of an append.
  *
  * @param name empty if the sender gave none
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the index of the newest configuration in the sender's log; {@link #ANY_CONFIGURATION} if not
  *     given
  * @param frames the highest kind of frame that the sender reads; {@link #FIRST_FRAMES} if not given
+ * @param logId the committed id of the sender's log; 0 if not given
  */
 public record WireHeaders(
         Envelope envelope,
@@ -40,7 +42,8 @@ public record WireHeaders(
         Optional<AppendOrder> order,
         Optional<URI> address,
         long configuration,
-        long frames) {
+        long frames,
+        long logId) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String FROM = "X-Raft-From";
     static final String TO = "X-Raft-To";
@@ -53,6 +56,14 @@ public record WireHeaders(
     static final String RUN = "X-Raft-Run";
     static final String ADDRESS = "X-Raft-Address";
     static final String CONFIGURATION = "X-Raft-Configuration";
+
+    /**
+     * Replaces {@link #CONFIGURATION} for a receiver that the sender has not bound to a disk. Release 1.1 admits a sender with a
+     * higher index in that header, even one of another log.
+     */
+    static final String UNBOUND_CONFIGURATION = "X-Raft-Unbound-Configuration";
+
+    static final String LOG = "X-Raft-Log";
     static final String SEQUENCE = "X-Raft-Sequence";
     static final String FLOOR = "X-Raft-Floor";
     static final String FRAMES = "X-Raft-Frames";
@@ -96,7 +107,14 @@ public record WireHeaders(
                 Optional.empty(),
                 Optional.empty(),
                 ANY_CONFIGURATION,
-                FIRST_FRAMES);
+                FIRST_FRAMES,
+                0);
+    }
+
+    /** Returns what these headers say about the sender's disk and log. */
+    public Handshake handshake() {
+        return new Handshake(
+                envelope.incarnation(), toIncarnation, logId, configuration == ANY_CONFIGURATION ? 0 : configuration);
     }
 
     /**
@@ -141,8 +159,9 @@ public record WireHeaders(
                 toIncarnation,
                 order(lookup, run),
                 address(lookup),
-                number(lookup, CONFIGURATION, ANY_CONFIGURATION),
-                number(lookup, FRAMES, FIRST_FRAMES));
+                number(lookup, CONFIGURATION, number(lookup, UNBOUND_CONFIGURATION, ANY_CONFIGURATION)),
+                number(lookup, FRAMES, FIRST_FRAMES),
+                number(lookup, LOG, 0));
     }
 
     private static String text(Lookup lookup, String header) throws MalformedException {
@@ -220,7 +239,10 @@ public record WireHeaders(
         }
         address.ifPresent(url -> out.accept(ADDRESS, HeaderText.encode(url.toString())));
         if (configuration != ANY_CONFIGURATION) {
-            out.accept(CONFIGURATION, Long.toString(configuration));
+            out.accept(toIncarnation == UNBOUND ? UNBOUND_CONFIGURATION : CONFIGURATION, Long.toString(configuration));
+        }
+        if (logId != 0) {
+            out.accept(LOG, Long.toString(logId));
         }
         if (frames != FIRST_FRAMES) {
             out.accept(FRAMES, Long.toString(frames));

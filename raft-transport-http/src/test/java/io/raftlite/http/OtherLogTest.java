@@ -1,0 +1,136 @@
+package io.raftlite.http;
+
+import static io.raftlite.http.Messages.heartbeat;
+import static io.raftlite.http.Messages.preVoteRequest;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A and B have lost their disks, and C has the old log. */
+class OtherLogTest {
+    private static final long OLD_DISK = 7;
+
+    private TestNode a;
+    private TestNode b;
+    private TestNode c;
+
+    private void start(String wire) {
+        a = node("A", wire);
+        b = node("B", wire);
+        c = node("C", wire);
+        a.join(b, c);
+        b.join(a, c);
+        c.join(a, b);
+        b.core = Messages::yes;
+        c.core = Messages::yes;
+        c.transport().members(Map.of(a.id(), new Peering(a.url(), OLD_DISK), b.id(), Peering.at(b.url())));
+        has(c, 11, 2);
+    }
+
+    private static TestNode node(String name, String wire) {
+        TestNode node = wire.equals("link") ? TestNode.inGroup(name, NodeId.NONE) : new TestNode(name);
+        node.wire = wire.equals("json") ? Wire.JSON : Wire.STREAM;
+        return node;
+    }
+
+    private static void has(TestNode node, long logId, long index) {
+        node.transport().configuration(index, true);
+        node.transport()
+                .log(new Status(
+                        node.id(),
+                        Status.RoleName.FOLLOWER,
+                        1,
+                        NodeId.NONE,
+                        NodeId.NONE,
+                        index,
+                        index,
+                        index,
+                        index,
+                        Configuration.EMPTY,
+                        index,
+                        EntryId.ZERO,
+                        1,
+                        NodeId.NONE,
+                        false,
+                        0,
+                        List.of(),
+                        false,
+                        logId));
+    }
+
+    private static String refusal(TestNode at, TestNode of) {
+        return at.transport().status(of.id()).orElseThrow().lastRefusal();
+    }
+
+    @AfterEach
+    void stop() {
+        a.close();
+        b.close();
+        c.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link", "json"})
+    void the_leader_of_another_log_is_refused_and_both_nodes_say_what_to_do(String wire) {
+        start(wire);
+        has(a, 13, 20);
+
+        a.send(heartbeat(a, c, 1));
+
+        Await.until("A is refused", () -> !refusal(a, c).isEmpty());
+        assertThat(refusal(a, c))
+                .contains("have different logs", "raft-node recover")
+                .endsWith("start them again")
+                .isEqualTo(refusal(c, a));
+        assertThat(c.received).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link"})
+    void a_sender_that_shows_no_log_is_heard_once_it_shows_the_same(String wire) throws InterruptedException {
+        start(wire);
+        b.send(preVoteRequest(b, c, 1));
+        assertThat(Await.next(c.received)).isInstanceOf(Message.PreVoteRequest.class);
+        b.send(heartbeat(b, c, 2));
+        Await.next(b.disconnected);
+        assertThat(c.received).isEmpty();
+
+        has(b, 11, 20);
+        b.send(heartbeat(b, c, 4));
+
+        assertThat(Await.next(c.received)).isInstanceOf(Message.Heartbeat.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link", "json"})
+    void an_empty_node_gets_pre_votes_only_once_the_member_with_data_is_gone(String wire) throws InterruptedException {
+        start(wire);
+        has(a, 0, 0);
+
+        // The response of B comes before anything is known of C.
+        a.send(preVoteRequest(a, b, 1));
+        Await.next(b.received);
+        a.send(preVoteRequest(a, c, 2));
+        Await.until("A is refused", () -> !refusal(a, c).isEmpty());
+        a.send(heartbeat(a, b, 3));
+        assertThat(Await.next(a.received)).isInstanceOf(Message.HeartbeatResponse.class);
+
+        c.stopServer();
+        Await.until("C is unreachable", () -> {
+            a.send(preVoteRequest(a, c, 4));
+            return !a.transport().status(c.id()).orElseThrow().reachable();
+        });
+        a.send(preVoteRequest(a, b, 5));
+
+        assertThat(Await.next(a.received).envelope().nonce()).isEqualTo(5);
+    }
+}
