@@ -17,9 +17,6 @@ final class Diagnosis {
     /** A follower learns of a commit with the next message, so it is always a few entries behind. */
     private static final long UP_TO_DATE_LAG = 100;
 
-    /** A write to a disk that works takes a few milliseconds, or 100 if the machine is busy. */
-    private static final long SLOW_FLUSH_MILLIS = 1_000;
-
     /** What a node says about a member that has lost its data, or a part of it. */
     private static final String ADD_AGAIN = "remove the member and add it again";
 
@@ -270,7 +267,11 @@ final class Diagnosis {
                     "the disk of " + name + " is full" + (directory.isEmpty() ? "" : ": " + directory),
                     "free space on the disk of " + name);
         }
-        if (node.reachable() && !node.problem().isEmpty()) {
+        if (node.problem().equals(NodeStatus.TOO_SMALL)) {
+            problem(
+                    "the heap of " + name + " is too small for the store, so it gets no vote",
+                    "restart it with as large a heap as the voters have: java -Xmx");
+        } else if (node.reachable() && !node.problem().isEmpty()) {
             problem(
                     node.problem().equals(NodeStatus.MEMORY_SCARCE)
                             ? "the store is nearly full, so " + name
@@ -343,24 +344,7 @@ final class Diagnosis {
                         "leave it out of ",
                         Advice.ENDPOINTS);
             }
-            if (report.own().fastestFlushMillis() >= SLOW_FLUSH_MILLIS) {
-                problem(
-                        "the disk of " + report.name() + " is slow: a write takes at least "
-                                + report.own().fastestFlushMillis() + " ms",
-                        "look at what else uses it, and measure it: raft-node bench-disk "
-                                + report.own().directory());
-            }
-            if (!report.own().failingTask().isEmpty()) {
-                problem(
-                        "a task that runs at the leader keeps failing at " + report.name() + ": "
-                                + report.own().failingTask(),
-                        "fix its cause; the log of " + report.name() + " has where it failed");
-            }
-            if (!report.slow().isEmpty()) {
-                remark(
-                        "commands were slow at " + report.name() + " within the last minute: " + report.slow(),
-                        "fix this cause; the metrics of the nodes show more");
-            }
+            findings.addAll(OwnFindings.of(report));
         }
         members.forEach(this::examineMember);
         findings.addAll(Differences.of(reports));

@@ -52,6 +52,7 @@ record NodeReport(
      * @param directory its data directory; empty if unknown
      * @param fastestFlushMillis how long the fastest write of its log took within the last minute
      * @param failingTask how a task of the application keeps failing; empty if none does
+     * @param failingBackup why its latest scheduled backup has failed; empty if it has not
      * @param halted why it has halted; empty if it runs
      */
     record Own(
@@ -61,10 +62,11 @@ record NodeReport(
             String directory,
             long fastestFlushMillis,
             String failingTask,
+            String failingBackup,
             String halted) {
         private static final String TIMEOUT = "electionTimeoutMillis";
 
-        static final Own UNKNOWN = new Own(0, OptionalLong.empty(), "", "", 0, "", "");
+        static final Own UNKNOWN = new Own(0, OptionalLong.empty(), "", "", 0, "", "", "");
 
         private static Own of(JsonObject json) {
             JsonObject disk = Json.object(json, "disk");
@@ -75,6 +77,7 @@ record NodeReport(
                     Json.string(disk, "directory"),
                     Json.number(disk, "fastestFlushMillis"),
                     Json.string(json, "failingTask"),
+                    Json.string(json, "failingBackup"),
                     halted(json));
         }
 
@@ -129,7 +132,7 @@ record NodeReport(
                 name.isEmpty() ? endpoint.toString() : name,
                 votes,
                 true,
-                own.halted().isEmpty() ? memory(json) : NodeStatus.HALTED,
+                own.halted().isEmpty() ? memory(json, votes) : NodeStatus.HALTED,
                 Json.string(json, "role").toLowerCase(Locale.ROOT),
                 Json.number(json, "term"),
                 Json.number(json, "commitIndex"),
@@ -153,7 +156,10 @@ record NodeReport(
                 Protection.of(status.name(), json));
     }
 
-    private static String memory(JsonObject json) {
+    private static String memory(JsonObject json, boolean votes) {
+        if (!votes && Json.isTrue(json, "heapTooSmall")) {
+            return NodeStatus.TOO_SMALL;
+        }
         return Json.isTrue(json, "memoryFull")
                 ? "memory full"
                 : Json.isTrue(json, "memoryScarce") ? NodeStatus.MEMORY_SCARCE : "";

@@ -11,7 +11,7 @@ import java.net.URI;
  * @param voter whether it votes; true if unknown
  * @param reachable whether it has answered; if not, the numbers below are 0, except for the term of a leader that other
  *     nodes know
- * @param problem why it has not answered; if it has, {@code halted}, or why it accepts no new keys, at least from one
+ * @param problem why it has not answered; if it has, {@code halted}, {@code heap too small}, or why it accepts no new keys, at least from one
  *     client, or empty
  * @param role {@code leader}, {@code follower}, {@code candidate} …, in lower case; {@code removed} if it runs, but is
  *     not a member any more. If it has not answered, the role that other nodes know, if the cluster takes commands
@@ -50,6 +50,7 @@ public record NodeStatus(
     static final String LEFT_BEHIND = FOREIGN + "the one from before the recovery, ";
     static final String RECEIVES = "receives the snapshot of index ";
     static final String MEMORY_SCARCE = "memory nearly full";
+    static final String TOO_SMALL = "heap too small";
     static final String HALTED = "halted";
     private static final String WAITS = "does not vote yet: ";
 

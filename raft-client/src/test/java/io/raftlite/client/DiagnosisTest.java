@@ -498,4 +498,25 @@ class DiagnosisTest {
                         .problem())
                 .isEmpty();
     }
+
+    @Test
+    void failing_backups_are_a_problem() {
+        NodeReport failing = node("B", "follower", ABC, ",\"failingBackup\":\"no space in /backups\"");
+
+        assertThat(findings(node("A", "leader", ABC, ""), failing, node("C", "follower", ABC, "")))
+                .startsWith("the scheduled backups of B fail: no space in /backups");
+    }
+
+    @Test
+    void a_member_whose_heap_is_too_small_for_a_vote_is_named() {
+        String members = ABC + "," + member("D", "joining");
+
+        assertThat(findings(
+                        node("A", "leader", members, ""),
+                        node("B", "follower", members, ",\"heapTooSmall\":true"),
+                        node("C", "follower", members, ""),
+                        node("D", "learner", members, ",\"heapTooSmall\":true")))
+                .startsWith("the heap of D is too small for the store, so it gets no vote")
+                .doesNotContain("heap of B", "memory limit");
+    }
 }
