@@ -29,7 +29,6 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
-import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Storage;
 import io.undertow.server.HttpHandler;
 import java.io.InterruptedIOException;
@@ -77,7 +76,7 @@ final class Engine {
             Security security,
             Birth birth,
             Optional<DataDirectory> directory,
-            StateMachine machine,
+            NodeMachine machine,
             Consumer<Throwable> halted) {
         this.config = config;
         this.birth = birth;
@@ -119,7 +118,7 @@ final class Engine {
         this.replica = new Replica(
                 coreConfig(incarnation, host.isPresent() && wire == Wire.STREAM),
                 recovered,
-                flows.watch(meters.watch(transport)),
+                VoteGate.before(flows.watch(meters.watch(transport)), () -> machine.isTooSmall() && !votes(first[0])),
                 clock,
                 directory.<Storage>map(DataDirectory::log).orElse(memory),
                 fetcher,
@@ -130,6 +129,10 @@ final class Engine {
         first[0] = watch;
         publish(watch, replica.status());
         loop.start(replica);
+    }
+
+    private boolean votes(StatusWatch statuses) {
+        return statuses.published().configuration().isVoter(birth.self());
     }
 
     private void take(TokenBucket rate, long bytes) throws InterruptedIOException {

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.MachineRestore;
 import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.calls.Shortage;
@@ -31,6 +32,7 @@ final class NodeMachine implements StateMachine {
     private final Optional<RestorableMachine> restorable;
     private final StateMachine machine;
     private final Map<ByteBuffer, Question> questions = new ConcurrentHashMap<>();
+    private final BooleanSupplier isTooSmall;
     private long lastCommand;
 
     /** @param index the last command that the task may see */
@@ -47,10 +49,16 @@ final class NodeMachine implements StateMachine {
         // A typed machine decodes all of a backup before it changes. Reading its old state again would double its heap.
         Optional<Path> rollback = application instanceof TypedMachine ? Optional.empty() : Optional.of(spoolDirectory);
         this.isDiskFull = isDiskFull;
+        this.isTooSmall = application instanceof MachineReport report ? report::isTooSmall : () -> false;
         this.restorable = application instanceof MachineRestore
                 ? Optional.empty()
                 : Optional.of(new RestorableMachine(node, application, rollback));
         this.machine = restorable.<StateMachine>map(own -> own).orElse(application);
+    }
+
+    /** Returns whether this node has too little memory for the state to be given a vote. Thread-safe. */
+    boolean isTooSmall() {
+        return isTooSmall.getAsBoolean();
     }
 
     /** Returns the wrapper that restores backups, unless the application's machine does that itself. */

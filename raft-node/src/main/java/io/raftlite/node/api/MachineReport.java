@@ -33,6 +33,11 @@ public interface MachineReport {
     /** Returns why it cannot accept further commands, or the empty text. */
     String shortage();
 
+    /** Returns whether this node has too little memory for the state, so that it must not be given a vote. */
+    default boolean isTooSmall() {
+        return false;
+    }
+
     /** Writes fields into the JSON object of the status. */
     void write(JsonWriter json) throws IOException;
 }

@@ -2,6 +2,7 @@ package io.raftlite.node.store;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.Status;
 import io.raftlite.node.RaftNode;
@@ -164,8 +165,13 @@ final class OtherStores {
         return told.values().stream().mapToLong(Told::level).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the limit of the smallest one. */
+    /** Returns the limit of the smallest voter. The cluster does not need the other members, so they set no limit. */
     long limitBytes() {
-        return told.values().stream().mapToLong(Told::limitBytes).min().orElse(Long.MAX_VALUE);
+        Configuration configuration = node.status().configuration();
+        return configuration.members().stream()
+                .filter(member -> configuration.isVoter(member.id()))
+                .mapToLong(member -> told.getOrDefault(member.address(), Told.NOTHING).limitBytes)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.store;
 
+import io.raftlite.Status;
 import io.raftlite.node.Leadership;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.calls.SharedThreads;
@@ -10,14 +11,14 @@ import java.util.List;
 
 /**
  * The background work of the store. Its leader ends abandoned loads, and asks the members what they hold and know, once a
- * second while there are commands. The others ask too, but not as often: one may lead next when a small member is silent,
+ * second while there are commands. The others ask too, but not as often: one may lead next when a small voter is silent,
  * which must not get more than it can hold.
  */
 final class StoreCare {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration FOLLOWER_PAUSE = Duration.ofSeconds(30);
-    /** With tokens, each node itself refuses clients whose keys take too much, so it must know the limit. */
-    private static final Duration SHARED_PAUSE = Duration.ofSeconds(5);
+    /** With tokens, each node itself refuses clients whose keys take too much, so it must know the limit. The promotion of a member without a vote may wait for it, too. */
+    private static final Duration SHORT_PAUSE = Duration.ofSeconds(5);
 
     private final RaftNode node;
     private final OpenLoads loads;
@@ -32,7 +33,7 @@ final class StoreCare {
         this.room = machine.storeRoom();
         this.support = machine.support();
         this.others = new OtherStores(node, room::heldBytes);
-        this.pause = machine.isShared() ? SHARED_PAUSE : FOLLOWER_PAUSE;
+        this.pause = machine.isShared() ? SHORT_PAUSE : FOLLOWER_PAUSE;
         LeaderSteps.begin(node, () -> List.of(new Expiry(machine.nextExpiry()), new Look()));
         SharedThreads.CHECKS.execute(this::follow);
     }
@@ -46,7 +47,8 @@ final class StoreCare {
             return;
         }
         // Planned first, so that a failure does not end this work.
-        Timer.after(Timer.together(pause), SharedThreads.CHECKS).execute(this::follow);
+        Timer.after(Timer.together(votes() ? pause : SHORT_PAUSE), SharedThreads.CHECKS)
+                .execute(this::follow);
         if (!node.status().isLeader()) {
             learnLimit();
         }
@@ -54,7 +56,16 @@ final class StoreCare {
 
     private void learnLimit() {
         others.ask();
-        room.limitOfOthers(others.limitBytes());
+        if (votes()) {
+            room.limitOfOthers(others.limitBytes());
+        } else {
+            room.limitOfVoters(others.limitBytes());
+        }
+    }
+
+    private boolean votes() {
+        Status status = node.status();
+        return status.configuration().isVoter(status.self());
     }
 
     /** What the leader does. It asks less often once all members know the same, and nothing has changed since. */

@@ -51,11 +51,11 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
 
     /** @param name the node's name in the log */
     StoreMachine(String name) {
-        this(name, ChangeHistory.ofHeap(), System::nanoTime);
+        this(StoreRoom.ofHeap(name), ChangeHistory.ofHeap(), System::nanoTime);
     }
 
-    StoreMachine(String name, ChangeHistory history, LongSupplier nanoTime) {
-        this.storeRoom = StoreRoom.ofHeap(name);
+    StoreMachine(StoreRoom storeRoom, ChangeHistory history, LongSupplier nanoTime) {
+        this.storeRoom = storeRoom;
         this.history = history;
         this.machine = new KeyValueMachine(history);
         this.nextExpiry = new NextExpiry(nanoTime);
@@ -219,6 +219,11 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
     }
 
     @Override
+    public boolean isTooSmall() {
+        return storeRoom.isTooSmall();
+    }
+
+    @Override
     public ByteBuffer identity(ByteBuffer command) {
         return machine.identity(command);
     }
@@ -232,6 +237,7 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
     public void write(JsonWriter json) throws IOException {
         json.name("memoryFull").value(storeRoom.isFull());
         json.name("memoryScarce").value(storeRoom.hasRefused());
+        json.name("heapTooSmall").value(isTooSmall());
         json.name(HELD_BYTES).value(storeRoom.heldBytes());
         json.name(LIMIT_BYTES).value(storeRoom.ownLimitBytes());
         json.name(VERSION).value(commandVersion());

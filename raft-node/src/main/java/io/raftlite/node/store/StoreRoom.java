@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The memory use of the replicated store, and its limit. Every member must apply what is committed, so a leader refuses
- * commands that let the store grow once it has reached the limit of the smallest member.
+ * commands that let the store grow once it has reached the limit of the smallest voter.
  *
  * <p>The state machine's thread sets the size; any thread may read it.
  */
@@ -41,6 +41,9 @@ public final class StoreRoom {
     private final AtomicLong processBytes;
     private final AtomicLong heldBytes = new AtomicLong();
     private volatile long limitBytes;
+    /** Unlike {@code limitBytes}, it assumes no limit until the voters were asked. */
+    private volatile long votersBytes = Long.MAX_VALUE;
+
     private volatile boolean isFull;
     private volatile boolean isReleased;
     private volatile long refusedNanos = System.nanoTime() - A_MINUTE_NANOS;
@@ -84,7 +87,7 @@ public final class StoreRoom {
         return Math.max(0, processLimitBytes - (processBytes.get() - heldBytes.get()));
     }
 
-    /** Returns the limit of the smallest member. */
+    /** Returns the limit of the smallest voter. */
     long limitBytes() {
         return limitBytes;
     }
@@ -142,10 +145,24 @@ public final class StoreRoom {
         }
     }
 
-    /** Sets the smallest limit of the other members, or that none is smaller than this one's. */
+    /** Sets the smallest limit of the other voters, at a node that votes itself. */
     void limitOfOthers(long bytes) {
-        limitBytes = Math.min(ownLimitBytes(), bytes);
+        limitOfVoters(Math.min(ownLimitBytes(), bytes));
+    }
+
+    /** Sets the smallest limit of all voters. */
+    void limitOfVoters(long bytes) {
+        limitBytes = bytes;
+        votersBytes = bytes;
         judge();
+    }
+
+    /**
+     * Returns whether the store would be full only because this node gets a vote. A node with about the limit of the
+     * voters is never too small: it must be able to replace one of them while the store is full.
+     */
+    boolean isTooSmall() {
+        return ownLimitBytes() < Math.min(heldBytes.get(), votersBytes - votersBytes / GAP);
     }
 
     /** Leaves the room to the other stores, because this one is no longer used. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class StoreCareTest {
-    /** It may lead when the smallest member is silent. With tokens, it refuses clients whose keys take too much. */
+    /** It may lead when the smallest voter is silent. With tokens, it refuses clients whose keys take too much. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_node_that_does_not_lead_knows_the_smallest_limit_too(boolean hasTokens, @TempDir Path directory)

@@ -61,6 +61,21 @@ class StoreRoomTest {
     }
 
     @Test
+    void a_node_is_too_small_only_if_the_store_exceeds_its_limit_and_the_voters_have_a_larger_one() {
+        room.holds(1_000);
+        assertThat(room.isTooSmall()).isFalse();
+
+        room.holds(1_200);
+        assertThat(room.isTooSmall()).isTrue();
+        room.limitOfVoters(5_000);
+        assertThat(room.isTooSmall()).isTrue();
+        assertThat(room.isFull()).isFalse();
+
+        room.limitOfVoters(1_010);
+        assertThat(room.isTooSmall()).isFalse();
+    }
+
+    @Test
     void a_process_has_room_for_a_store_that_leaves_some_of_its_heap() {
         assertThat(StoreRoom.ofHeap("A").ownLimitBytes())
                 .isPositive()

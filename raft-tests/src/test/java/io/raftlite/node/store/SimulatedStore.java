@@ -40,8 +40,8 @@ public class SimulatedStore implements StateMachine {
     public SimulatedStore(long historyBytes, Listener listener) {
         this.listener = listener;
         this.history = new ChangeHistory(historyBytes, PAGE_BYTES);
-        this.machine = new StoreMachine(
-                "simulated", history, () -> clock.map(LongSupplier::getAsLong).orElse(0L));
+        this.machine = new StoreMachine(StoreRoom.ofHeap("simulated"), history, () -> clock.map(LongSupplier::getAsLong)
+                .orElse(0L));
     }
 
     /** Sets the clock of the process. Until then, its time does not pass. */
