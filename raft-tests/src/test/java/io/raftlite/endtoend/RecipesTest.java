@@ -16,6 +16,10 @@ import io.raftlite.client.recipes.Permit;
 import io.raftlite.client.recipes.ReadWriteLock;
 import io.raftlite.client.recipes.Registration;
 import io.raftlite.client.recipes.Semaphore;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -205,6 +210,51 @@ class RecipesTest {
         reader.join();
 
         assertThat(order).containsExactly("writes true", "reads true");
+    }
+
+    @Test
+    void a_writer_that_loses_its_place_while_it_waits_for_a_reader_queues_again() throws Exception {
+        Permit reading = ReadWriteLock.read(other, "catalogue", LONG);
+        BlockingQueue<KeyChange> queue = new LinkedBlockingQueue<>();
+        other.watchPrefix("catalogue/0", queue::add);
+        CompletableFuture<Lock> first = inBackground(() -> ReadWriteLock.write(client, "catalogue", LONG));
+        queue.take();
+        CompletableFuture<Lock> second = inBackground(() -> ReadWriteLock.write(other, "catalogue", LONG));
+        queue.take();
+
+        expire(client.sharedLease(Duration.ofSeconds(15)));
+        reading.close();
+        second.get().close();
+
+        assertThat(first.get().token()).isGreaterThan(second.get().token());
+        assertThat(first.get().isHeld()).isTrue();
+    }
+
+    @Test
+    void a_closed_client_ends_the_wait_for_other_holders() throws Exception {
+        Semaphore.acquire(other, "reports", 1, LONG);
+        BlockingQueue<KeyChange> queue = new LinkedBlockingQueue<>();
+        other.watchPrefix("reports/0", queue::add);
+        CompletableFuture<Permit> waiter = inBackground(() -> Semaphore.acquire(client, "reports", 1, LONG));
+        queue.take();
+        // By the end of another acquisition, the waiter has most likely begun to watch the holders.
+        ReadWriteLock.write(client, "catalogue", LONG).close();
+
+        client.close();
+
+        assertThatThrownBy(waiter::get).cause().hasMessageContaining("closed");
+    }
+
+    private static <T> CompletableFuture<T> inBackground(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, task -> new Thread(task).start());
+    }
+
+    /** Ends a lease in the cluster, without its client noticing. */
+    private void expire(Lease lease) throws Exception {
+        URI uri = URI.create(cluster.address() + "/api/v1/leases/" + lease.id());
+        HttpResponse<String> response = HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(uri).DELETE().build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     @Test

@@ -174,9 +174,13 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void run(Lease with, long token) {
-        logger.info("leads name={} token={}", name, token);
         try {
-            task.run(token);
+            // The lease may have expired before this thread began; the interrupt for that would come after the task's
+            // start.
+            if (with.isAlive()) {
+                logger.info("leads name={} token={}", name, token);
+                task.run(token);
+            }
         } catch (InterruptedException end) {
             logger.debug("the task was interrupted name={} token={}", name, token);
         } catch (Exception | Error failure) {

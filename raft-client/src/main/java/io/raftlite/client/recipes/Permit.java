@@ -3,6 +3,7 @@ package io.raftlite.client.recipes;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.Transaction;
 import io.raftlite.client.Watch;
@@ -40,63 +41,93 @@ public final class Permit implements AutoCloseable {
     /** Gets a permit once there are fewer than {@code most}. */
     static Permit acquire(RaftClient client, String name, int most, Duration atMost) {
         long deadline = deadline(atMost);
-        while (true) {
+        do {
+            Optional<Permit> permit;
             try (Lock entrance = Lock.acquire(client, name, left(deadline))) {
-                if (most < Integer.MAX_VALUE) {
-                    awaitFewer(client, entrance, most, deadline);
-                }
-                Optional<Permit> permit = enter(client, entrance);
-                if (permit.isPresent()) {
-                    return permit.get();
-                }
+                boolean mayEnter = most == Integer.MAX_VALUE || awaitFewer(client, entrance, most, deadline);
+                permit = mayEnter ? enter(client, entrance) : Optional.empty();
             }
-        }
+            // Entering and releasing the entrance both wait for the cluster, so the permit may have expired since.
+            if (permit.filter(Permit::isHeld).isPresent()) {
+                return permit.get();
+            }
+            permit.ifPresent(Permit::close);
+        } while (!left(deadline).isZero());
+        throw lost(name);
     }
 
-    /** Adds a holder; returns nothing if the entrance was lost meanwhile. */
+    /** Returns the failure of a wait that has lost its position in the queue, and has no time left to queue again. */
+    static Refused lost(String name) {
+        return new Refused(
+                "the lease for '" + name + "' expired during the wait; it is not held",
+                Recipes.LEASE_EXPIRED,
+                "try again");
+    }
+
+    /** Adds a holder; returns nothing if the entrance or the new lease was lost meanwhile. */
     private static Optional<Permit> enter(RaftClient client, Lock entrance) {
         Lease lease = client.lease(Recipes.TTL);
         boolean isHeld = false;
         try {
             Transaction entry = entrance.transaction().append(entrance.name() + HOLDERS, Recipes.process(), lease);
             isHeld = Recipes.await(entry.submit()).isDone();
-            return isHeld ? Optional.of(new Permit(lease)) : Optional.empty();
+        } catch (Refused refusal) {
+            if (!refusal.code().equals(Recipes.LEASE_EXPIRED)) {
+                throw refusal;
+            }
         } finally {
             if (!isHeld) {
                 lease.close();
             }
         }
+        return isHeld ? Optional.of(new Permit(lease)) : Optional.empty();
+    }
+
+    /**
+     * Returns whether the entrance is still held. It asks the cluster, because the clock of a suspended machine may not have
+     * noticed that the lease expired.
+     */
+    static boolean isStillHeld(Lock entrance) {
+        Transaction check = entrance.transaction().get(entrance.name() + HOLDERS);
+        return Recipes.await(check.submit()).isDone() && entrance.isHeld();
     }
 
     static long deadline(Duration atMost) {
         return System.nanoTime() + (atMost.compareTo(EVER) < 0 ? atMost : EVER).toNanos();
     }
 
-    private static Duration left(long deadline) {
+    static Duration left(long deadline) {
         return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
     }
 
-    /** Waits until there are fewer holders. Nobody can join them while this process has the entrance. */
-    static void awaitFewer(RaftClient client, Lock entrance, int than, long deadline) {
-        BlockingQueue<KeyChange> changes = new LinkedBlockingQueue<>();
+    /**
+     * Waits until there are fewer holders; returns false as soon as the entrance is known to be lost. Nobody can join the
+     * holders while this process has the entrance, so the caller must check that it still has.
+     */
+    static boolean awaitFewer(RaftClient client, Lock entrance, int than, long deadline) {
+        // An empty event stands for the loss of the entrance.
+        BlockingQueue<Optional<KeyChange>> events = new LinkedBlockingQueue<>();
         Set<String> holders = new HashSet<>();
-        // It tells all holders before it has begun.
-        Watch watch = client.watchPrefix(entrance.name() + HOLDERS, 0, changes::add);
+        // The watch reports all present holders before watchPrefix returns.
+        Watch watch = client.watchPrefix(entrance.name() + HOLDERS, 0, change -> events.add(Optional.of(change)));
         try {
-            for (KeyChange change = changes.poll(); change != null || holders.size() >= than; change = changes.poll()) {
-                if (change == null) {
-                    change = changes.poll(left(deadline).toNanos(), TimeUnit.NANOSECONDS);
-                }
-                if (change == null) {
+            entrance.onLost(() -> events.add(Optional.empty()));
+            while (!events.isEmpty() || holders.size() >= than) {
+                Optional<KeyChange> event = events.poll(left(deadline).toNanos(), TimeUnit.NANOSECONDS);
+                if (event == null) {
                     throw new Unavailable(
                             "others still hold '" + entrance.name() + "'", "lock-held", "try again later");
                 }
-                if (change.value().isPresent()) {
-                    holders.add(change.key());
+                if (event.isEmpty()) {
+                    return false;
+                }
+                if (event.get().value().isPresent()) {
+                    holders.add(event.get().key());
                 } else {
-                    holders.remove(change.key());
+                    holders.remove(event.get().key());
                 }
             }
+            return true;
         } catch (InterruptedException interruption) {
             throw Recipes.interrupted();
         } finally {

@@ -35,23 +35,27 @@ public final class ReadWriteLock {
     }
 
     /**
-     * Acquires the lock to write.
+     * Acquires the lock to write. A writer whose lease expires while it waits queues again.
      *
      * @param atMost how long to wait for readers and other writers
      * @throws Unavailable with the code {@code lock-held} if others still hold it after that time; see {@link Lock#acquire}
      */
     public static Lock write(RaftClient client, String name, Duration atMost) {
         long deadline = Permit.deadline(atMost);
-        Lock lock = Lock.acquire(client, name, atMost);
-        boolean isAlone = false;
-        try {
-            Permit.awaitFewer(client, lock, 1, deadline);
-            isAlone = true;
-            return lock;
-        } finally {
-            if (!isAlone) {
-                lock.close();
+        do {
+            Lock lock = Lock.acquire(client, name, Permit.left(deadline));
+            boolean isAlone = false;
+            try {
+                isAlone = Permit.awaitFewer(client, lock, 1, deadline) && Permit.isStillHeld(lock);
+                if (isAlone) {
+                    return lock;
+                }
+            } finally {
+                if (!isAlone) {
+                    lock.close();
+                }
             }
-        }
+        } while (!Permit.left(deadline).isZero());
+        throw Permit.lost(name);
     }
 }
