@@ -11,4 +11,13 @@ import java.io.OutputStream;
 public interface Snapshot {
     /** Writes everything that {@link StateMachine#restore} needs; {@code out} need not be closed. */
     void writeTo(OutputStream out) throws IOException;
+
+    /**
+     * Writes the bytes by which members compare their states; called instead of {@link #writeTo}, whose bytes it writes by
+     * default. Override it if those may differ between members with the same data, because a member that differs from most
+     * others halts.
+     */
+    default void writeCanonicalTo(OutputStream out) throws IOException {
+        writeTo(out);
+    }
 }

@@ -12,9 +12,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the values of a type into bytes, and back. Equal values have equal bytes on every machine.
+ * Turns the values of a type into bytes, and back.
  *
  * <p>The type is one of these, with components that are too:
  *
@@ -22,9 +23,14 @@ import java.nio.ByteBuffer;
  *   <li>a record, or a sealed interface whose implementations are records;
  *   <li>a number, a boolean, a character, a text, an enum or {@code byte[]};
  *   <li>{@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code Instant}, {@code Duration} or {@code LocalDate};
- *   <li>an {@code Optional}, a {@code List}, a {@code Set} or a {@code Map}. Read ones may be changed; sets and maps
- *       have an order of their own then.
+ *   <li>an {@code Optional}, a {@code List}, a {@code Set} or a {@code Map};
+ *   <li>a {@code SortedSet}, {@code NavigableSet}, {@code SortedMap} or {@code NavigableMap} in the natural order.
  * </ul>
+ *
+ * <p>Collections that were read may be changed. A set or map with a defined order, such as a {@code LinkedHashSet} or a {@code
+ * TreeMap}, is read in that order; it sorts later elements only if its declared type is sorted. One without, such as a {@code
+ * HashMap} or {@code Set.of}, is read in an order that depends only on its elements. Equal values with equal orders have equal
+ * bytes on every machine; see also {@link #canonical}.
  *
  * <p>A later version of the type may add components at the end of its records, and records to its sealed interfaces. A new
  * component is 0, false, an empty text, an empty collection or an empty {@code Optional} in bytes from before. While it is
@@ -36,10 +42,13 @@ import java.nio.ByteBuffer;
 public final class Codec<T> {
     private static final int VERSION = 1;
 
+    private final Type type;
     private final Format format;
 
-    private Codec(Format format) {
-        this.format = format;
+    /** @param prototype the state of a new machine; see {@link Ordering} */
+    Codec(Type type, Purpose purpose, @Nullable Object prototype) {
+        this.type = type;
+        this.format = new Formats(purpose).of(type, prototype);
     }
 
     /**
@@ -52,13 +61,21 @@ public final class Codec<T> {
     }
 
     static <T> Codec<T> of(Type type) {
-        return new Codec<>(new Formats().of(type));
+        return new Codec<>(type, Purpose.MESSAGE, null);
+    }
+
+    /**
+     * Returns a codec that gives equal values equal bytes, whatever the order of their sets and maps, which is lost. Use it
+     * for bytes that are compared or hashed.
+     */
+    public Codec<T> canonical() {
+        return new Codec<>(type, Purpose.COMPARISON, null);
     }
 
     /**
      * Returns the bytes of a value.
      *
-     * @throws IllegalArgumentException if it is null, or has a null in it
+     * @throws IllegalArgumentException if it is null, or has a null in it, or a comparator in a sorted type
      */
     public ByteBuffer encode(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

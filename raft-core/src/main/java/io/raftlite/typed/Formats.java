@@ -8,54 +8,89 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the format of a type. */
 final class Formats {
     /** The types around the one that is looked at. */
     private final List<Class<?>> around = new ArrayList<>();
 
+    private final Purpose purpose;
+
+    Formats(Purpose purpose) {
+        this.purpose = purpose;
+    }
+
     /** @throws IllegalArgumentException if there is none */
     Format of(Type type) {
+        return of(type, null);
+    }
+
+    /** @param prototype the value at this position in the state of a new machine; see {@link Ordering} */
+    Format of(Type type, @Nullable Object prototype) {
+        if (type == String.class && purpose == Purpose.SNAPSHOT) {
+            return PlainFormat.EXACT_TEXT;
+        }
         if (type instanceof Class<?> simple) {
-            return PlainFormat.of(simple).orElseGet(() -> ofClass(simple));
+            return PlainFormat.of(simple).orElseGet(() -> ofClass(simple, prototype));
         }
         if (type instanceof ParameterizedType whole) {
+            Type raw = whole.getRawType();
             Type[] parts = whole.getActualTypeArguments();
-            if (whole.getRawType() == Optional.class) {
+            if (raw == Optional.class) {
                 return new OptionalFormat(of(parts[0]));
             }
-            if (whole.getRawType() == List.class) {
+            if (raw == List.class) {
                 return GroupFormat.list(of(parts[0]));
             }
-            if (whole.getRawType() == Set.class) {
-                return GroupFormat.set(of(parts[0]));
+            if (raw == Set.class || raw == SortedSet.class || raw == NavigableSet.class) {
+                Format element = of(parts[0]);
+                return GroupFormat.set(element, ordering(whole, element.toString(), prototype));
             }
-            if (whole.getRawType() == Map.class) {
-                return GroupFormat.map(of(parts[0]), of(parts[1]));
+            if (raw == Map.class || raw == SortedMap.class || raw == NavigableMap.class) {
+                Format key = of(parts[0]);
+                Format value = of(parts[1]);
+                return GroupFormat.map(key, value, ordering(whole, key + ", " + value, prototype));
             }
         }
         throw unknown(type);
     }
 
-    private Format ofClass(Class<?> type) {
+    private Ordering ordering(ParameterizedType type, String arguments, @Nullable Object prototype) {
+        Class<?> raw = (Class<?>) type.getRawType();
+        String name = raw.getSimpleName() + "<" + arguments + ">";
+        boolean isSorted = raw != Set.class && raw != Map.class;
+        Type key = type.getActualTypeArguments()[0];
+        if (isSorted && !(key instanceof Class<?> simple && Comparable.class.isAssignableFrom(simple))) {
+            throw new IllegalArgumentException("a " + name + " cannot be sorted when it is read, because "
+                    + key.getTypeName() + " is not Comparable: make it so, or declare a Set or Map");
+        }
+        return new Ordering(name, purpose, isSorted, prototype);
+    }
+
+    private Format ofClass(Class<?> type, @Nullable Object prototype) {
         if (around.contains(type)) {
             throw new IllegalArgumentException(
                     type.getSimpleName() + " contains itself, and so may be nested without end: write it as a list");
         }
         around.add(type);
-        Format format = ofParts(type);
+        Format format = ofParts(type, prototype);
         around.remove(around.size() - 1);
         return format;
     }
 
-    private Format ofParts(Class<?> type) {
+    private Format ofParts(Class<?> type, @Nullable Object prototype) {
         if (type.isEnum()) {
             return new EnumFormat(type);
         }
         if (type.isRecord()) {
-            return new RecordFormat(type, this);
+            return new RecordFormat(type, this, prototype);
         }
         if (type.isSealed() && type.isInterface()) {
             return new ChoiceFormat(type, this);

@@ -7,45 +7,39 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * A collection: the number of its elements, then these.
+ * A collection: the number of its elements, then these, in their iteration order.
  *
- * <p>Equal sets and maps may have different orders, even if they are sorted, so they are written in the order of their elements'
- * bytes.
+ * <p>The order of a {@code HashSet} or of {@code Set.of} may differ between members. Such sets and maps, and all those that
+ * are compared, are written in the order of their elements' bytes.
+ *
+ * @param keepsOrder checks a collection, and returns whether it is written in its iteration order
  */
-record GroupFormat(String name, boolean isList, Format element, Function<List<Object>, Object> whole)
+record GroupFormat(String name, Format element, Predicate<Object> keepsOrder, Function<List<Object>, Object> whole)
         implements Format {
     static GroupFormat list(Format element) {
-        return new GroupFormat("List<" + element + ">", true, element, all -> all);
+        return new GroupFormat("List<" + element + ">", element, list -> true, all -> all);
     }
 
-    static GroupFormat set(Format element) {
-        return new GroupFormat("Set<" + element + ">", false, element, LinkedHashSet::new);
+    static GroupFormat set(Format element, Ordering ordering) {
+        return new GroupFormat(ordering.name(), element, ordering::keepsOrder, ordering::set);
     }
 
-    static GroupFormat map(Format key, Format value) {
-        return new GroupFormat(
-                "Map<" + key + ", " + value + ">", false, new EntryFormat(key, value), GroupFormat::mapOf);
-    }
-
-    private static Object mapOf(List<Object> entries) {
-        Map<Object, Object> map = new LinkedHashMap<>();
-        entries.forEach(entry -> map.put(((Map.Entry<?, ?>) entry).getKey(), ((Map.Entry<?, ?>) entry).getValue()));
-        return map;
+    static GroupFormat map(Format key, Format value, Ordering ordering) {
+        return new GroupFormat(ordering.name(), new EntryFormat(key, value), ordering::keepsOrder, ordering::map);
     }
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
         Collection<?> all = value instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) value;
         out.writeInt(all.size());
-        if (isList) {
+        if (keepsOrder.test(value)) {
             for (Object one : all) {
                 element.write(Formats.require(one, "an element of " + name), out);
             }

@@ -27,6 +27,13 @@ final class PlainFormat<T> implements Format {
         T read(DataInputStream in) throws IOException;
     }
 
+    /** Only for snapshots: in a command, members of two releases would read different texts. */
+    static final Format EXACT_TEXT = new PlainFormat<>(
+            String.class,
+            Optional.of(""),
+            (out, text) -> writeBytes(out, Wtf8.encode(text)),
+            in -> Wtf8.decode(readBytes(in)));
+
     private static final Map<Class<?>, Format> ALL = new HashMap<>();
 
     static {

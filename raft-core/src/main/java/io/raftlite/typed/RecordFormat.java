@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record: the number of its components in one byte, then these.
@@ -37,7 +38,7 @@ final class RecordFormat implements Format {
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
 
-    RecordFormat(Class<?> type, Formats formats) {
+    RecordFormat(Class<?> type, Formats formats, @Nullable Object prototype) {
         this.type = type;
         RecordComponent[] all = type.getRecordComponents();
         if (all.length > MOST) {
@@ -49,11 +50,11 @@ final class RecordFormat implements Format {
             // Records in a program are seldom public.
             constructor.setAccessible(true);
             for (RecordComponent one : all) {
-                one.getAccessor().setAccessible(true);
+                Method accessor = one.getAccessor();
+                accessor.setAccessible(true);
+                Object part = prototype == null ? null : call(() -> accessor.invoke(prototype));
                 components.add(new Component(
-                        type.getSimpleName() + "." + one.getName(),
-                        one.getAccessor(),
-                        formats.of(one.getGenericType())));
+                        type.getSimpleName() + "." + one.getName(), accessor, formats.of(one.getGenericType(), part)));
             }
         } catch (NoSuchMethodException impossible) {
             throw new IllegalStateException("every record has this constructor", impossible);

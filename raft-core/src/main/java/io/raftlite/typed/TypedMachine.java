@@ -4,9 +4,11 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine with commands, results and a state of the program's own types, which {@link Codec} describes:
@@ -32,7 +34,9 @@ import java.nio.ByteBuffer;
 public abstract class TypedMachine<C, R, S> implements StateMachine {
     private final Codec<C> commands;
     private final Codec<R> results;
-    private final Codec<S> states;
+    private final Type stateType;
+    private final Codec<S> canonicalStates;
+    private @Nullable Codec<S> states;
     private long index;
     private long timeMillis;
 
@@ -41,7 +45,8 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         Type[] types = types(getClass());
         this.commands = Codec.of(types[0]);
         this.results = Codec.of(types[1]);
-        this.states = Codec.of(types[2]);
+        this.stateType = types[2];
+        this.canonicalStates = new Codec<>(stateType, Purpose.COMPARISON, null);
     }
 
     private static Type[] types(Class<?> machine) {
@@ -69,11 +74,18 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     /**
      * Returns the current state, quickly, because the next command waits for it. Later commands must not change it, so copy
-     * what they do change.
+     * what they do change, into collections with the same order. It is also called once before the first command.
      */
     protected abstract S state();
 
-    /** Replaces the whole state with this one, which may be kept and changed. Its sets and maps are not sorted. */
+    /**
+     * Replaces the whole state with this one, which may be kept and changed. Its sets and maps have the order that they had in
+     * {@link #state}, if that was defined.
+     *
+     * <p>They also sort later elements as before if their declared type is sorted, or if they are sorted in the state of a new
+     * machine: the state itself, and the components of its records. Inside a collection, an {@code Optional} or a sealed
+     * interface, only the declared type counts. An object that was in the state twice is now two objects.
+     */
     protected abstract void restore(S state);
 
     /** Returns the index of the command that is being applied. */
@@ -106,6 +118,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     @Override
     public final ByteBuffer apply(long atIndex, long atMillis, ByteBuffer command) {
+        var unused = states();
         index = atIndex;
         timeMillis = atMillis;
         return results.encode(Formats.require(apply(commands.decode(command)), "the result of apply"));
@@ -118,12 +131,41 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     @Override
     public final Snapshot snapshot() {
+        Codec<S> codec = states();
         S state = Formats.require(state(), "the result of state");
-        return out -> states.write(state, out);
+        return new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                codec.write(state, out);
+            }
+
+            /** Snapshots of release 1.1 have lost their orders, each at another index. That must not halt a member. */
+            @Override
+            public void writeCanonicalTo(OutputStream out) throws IOException {
+                canonicalStates.write(state, out);
+            }
+        };
     }
 
     @Override
     public final void restore(InputStream snapshot) throws IOException {
-        restore(states.read(snapshot));
+        restore(states().read(snapshot));
+    }
+
+    /** The first call comes before any change of the state, and after the constructor of the subclass. */
+    private Codec<S> states() {
+        if (states == null) {
+            states = new Codec<>(stateType, Purpose.SNAPSHOT, prototype());
+        }
+        return states;
+    }
+
+    private @Nullable S prototype() {
+        try {
+            return state();
+        } catch (RuntimeException noStateYet) {
+            // Only a snapshot needs a state, and it reports the failure.
+            return null;
+        }
     }
 }

@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -118,7 +120,7 @@ class CodecTest {
     }
 
     @Test
-    void equal_maps_and_sets_have_equal_bytes_whatever_their_order() {
+    void equal_maps_and_sets_have_equal_canonical_bytes_whatever_their_order() {
         List<String> names = List.of("c", "bob", "a", "ann", "B");
         Map<String, List<Long>> map = new LinkedHashMap<>();
         names.forEach(name -> map.put(name, List.of()));
@@ -130,8 +132,35 @@ class CodecTest {
                 new Groups(List.of(), new TreeSet<>(names), new TreeMap<>(map), Optional.empty(), Optional.empty()),
                 new Groups(List.of(), Set.copyOf(names), sorted, Optional.empty(), Optional.empty()),
                 copy(Groups.class, groups))) {
-            assertThat(Codec.of(Groups.class).encode(equal))
-                    .isEqualTo(Codec.of(Groups.class).encode(groups));
+            assertThat(Codec.of(Groups.class).canonical().encode(equal))
+                    .isEqualTo(Codec.of(Groups.class).canonical().encode(groups));
+        }
+    }
+
+    private record Names(Set<String> set, Map<String, Integer> map) {}
+
+    @Test
+    void sets_and_maps_with_an_order_keep_it() {
+        List<String> names = List.of("c", "bob", "a", "ann", "B");
+        Map<String, Integer> map = new LinkedHashMap<>();
+        names.forEach(name -> map.put(name, 0));
+
+        Names read = copy(Names.class, new Names(new TreeSet<>(names), Collections.unmodifiableMap(map)));
+
+        assertThat(read.set()).containsExactly("B", "a", "ann", "bob", "c");
+        assertThat(read.map().keySet()).containsExactlyElementsOf(names);
+    }
+
+    /** Their order may differ between two processes, which must repeat a command with the same bytes. */
+    @Test
+    void sets_and_maps_without_an_order_have_canonical_bytes() {
+        Map<String, Integer> map = Map.of("c", 0, "bob", 0, "a", 0, "ann", 0, "B", 0);
+        Codec<Names> codec = Codec.of(Names.class);
+
+        for (Names names : List.of(
+                new Names(Set.copyOf(map.keySet()), map),
+                new Names(new HashSet<>(map.keySet()), Collections.unmodifiableMap(new HashMap<>(map))))) {
+            assertThat(codec.encode(names)).isEqualTo(codec.canonical().encode(names));
         }
     }
 

@@ -94,7 +94,7 @@ final class NodeBackups implements Backups.Source {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             try (OutputStream out =
                     new BufferedOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), digest))) {
-                state.writeTo(out);
+                state.writeCanonicalTo(out);
             }
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException impossible) {

@@ -107,8 +107,14 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(TYPED)
             .should()
-            .onlyDependOnClassesThat(
-                    areAmong(with(OF_A_REPLICA, "java.lang.reflect", "java.math", "java.time", REPLICA, TYPED)));
+            .onlyDependOnClassesThat(areAmong(with(
+                    OF_A_REPLICA,
+                    "java.lang.reflect",
+                    "java.math",
+                    "java.time",
+                    "java.util.concurrent.CopyOnWriteArraySet",
+                    REPLICA,
+                    TYPED)));
 
     @ArchTest
     static final ArchRule the_simulator_sees_only_the_core = classes()

@@ -12,9 +12,12 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.replica.Origin;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -123,6 +126,21 @@ class TypedMachineTest {
         assertThat(remote.read(new Left("apple")).join()).isEqualTo(5);
         assertThat(node.read(() -> Map.copyOf(stock.counts)).join()).isEqualTo(Map.of("apple", 5));
         assertThat(node.read(() -> stock.lastMillis).join()).isPositive();
+    }
+
+    /** A member whose digest differs halts, and members may have different orders from snapshots of release 1.1. */
+    @Test
+    @SuppressWarnings("deprecation")
+    void the_digest_of_a_member_ignores_the_order_of_a_map() throws Exception {
+        node.submit(stock, new Put("apple", 2)).join();
+        long index =
+                node.submit(stock.commands().encode(new Put("fig", 1))).join().index();
+        ByteArrayOutputStream canonical = new ByteArrayOutputStream();
+        node.read(stock::snapshot).join().writeCanonicalTo(canonical);
+
+        byte[] expected = MessageDigest.getInstance("SHA-256").digest(canonical.toByteArray());
+
+        assertThat(node.digest(index).join()).contains(HexFormat.of().formatHex(expected));
     }
 
     @Test
