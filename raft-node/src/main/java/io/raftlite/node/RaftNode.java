@@ -132,7 +132,6 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 config.name(),
                 status(),
                 this::writeHere,
-                background(),
                 engine.meters().taskFailures(),
                 config.tuning().host().isPresent());
         this.feed = new Feed(this, engine.meters(), engine.flows(), new NodeInsight(config, engine));

@@ -4,7 +4,6 @@ import io.raftlite.Status;
 import io.raftlite.node.metrics.TaskFailures;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,13 +33,7 @@ final class Reactions {
     /**
      * @param rests whether threads end while nothing changes, because the process has many nodes
      */
-    Reactions(
-            String node,
-            Status initial,
-            ReplicaCalls calls,
-            Executor background,
-            TaskFailures failures,
-            boolean rests) {
+    Reactions(String node, Status initial, ReplicaCalls calls, TaskFailures failures, boolean rests) {
         this.node = node;
         this.latest = initial;
         this.calls = calls;

@@ -27,12 +27,7 @@ class ReactionsTest {
 
     private final TaskFailures failures = new TaskFailures();
     private final Reactions reactions = new Reactions(
-            "test",
-            follower(1),
-            call -> CompletableFuture.failedFuture(new IllegalStateException()),
-            Runnable::run,
-            failures,
-            false);
+            "test", follower(1), call -> CompletableFuture.failedFuture(new IllegalStateException()), failures, false);
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     @AfterEach
