@@ -112,11 +112,28 @@ public final class RandomRun {
         Lots lots = new Lots(plan.seed(), "run");
         boolean leases = lots.happens(0.3);
         boolean sleeps = new Lots(plan.seed(), "sleep").happens(0.2);
-        Simulation world = world(plan.seed(), lots, leases, sleeps, disk, recording);
-        return world.failures().telling(() -> run(world, plan, lots, leases, sleeps));
+        Lots admission = new Lots(plan.seed(), "admission");
+        boolean hasAdmission = admission.happens(0.6);
+        int size = SIZES[(int) lots.between(0, SIZES.length - 1L)];
+        Simulation world = cluster(plan.seed(), size, leases, sleeps)
+                .admission(hasAdmission)
+                .disk(disk)
+                .recording(recording)
+                .build();
+        return world.failures().telling(() -> {
+            Workload clients = run(world, plan, lots, leases, sleeps);
+            if (hasAdmission && admission.happens(0.4)) {
+                Simulation fresh = cluster(plan.seed(), size, leases, sleeps)
+                        .admission(true)
+                        .otherDisks()
+                        .build();
+                new MajorityLoss(world, fresh, admission).pass();
+            }
+            return report(plan, world, clients);
+        });
     }
 
-    private static Report run(Simulation world, RunPlan plan, Lots lots, boolean leases, boolean sleeps) {
+    private static Workload run(Simulation world, RunPlan plan, Lots lots, boolean leases, boolean sleeps) {
         start(world, lots);
         Workload clients = new Workload(world, plan.seed(), plan.clients());
         if (sleeps) {
@@ -131,7 +148,7 @@ public final class RandomRun {
             world.awaitCalm();
         }
         clients.judge((Registers) world.awaitLeader().machine(), world.chronicle());
-        return report(plan, world, clients);
+        return clients;
     }
 
     /** Starts all servers, with clocks that differ. */
@@ -155,25 +172,15 @@ public final class RandomRun {
         world.awaitCalm();
     }
 
-    private static Simulation world(
-            long seed,
-            Lots lots,
-            boolean leases,
-            boolean sleeps,
-            BiFunction<NodeId, Configuration, SimDisk> disk,
-            Recording recording) {
-        int size = SIZES[(int) lots.between(0, SIZES.length - 1L)];
+    private static Simulation.Builder cluster(long seed, int size, boolean leases, boolean sleeps) {
         boolean nearby = new Lots(seed, "line").happens(0.5);
         return Simulation.of(size)
                 .seed(seed)
                 .machine(Registers::new)
-                .disk(disk)
-                .recording(recording)
                 .calm(nearby ? Faults.NEARBY : Faults.NONE)
                 .limits(Limits.of(seed))
                 .maxRecentKeys(new Lots(seed, "keys").oneOf(List.of(1, 5, Integer.MAX_VALUE, Integer.MAX_VALUE)))
-                .config(config -> config.leaseReads(leases).sleeps(sleeps))
-                .build();
+                .config(config -> config.leaseReads(leases).sleeps(sleeps));
     }
 
     private static Report report(RunPlan plan, Simulation world, Workload clients) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -24,19 +23,17 @@ public final class SimNetwork {
 
     private final long seed;
     private final Agenda agenda;
-    private final Consumer<Message> delivery;
     private final Observers observers;
     private final Map<Ends, SimLink> links = new HashMap<>();
     private final List<Predicate<Message>> filters = new ArrayList<>();
     private final List<Predicate<Message>> copied = new ArrayList<>();
-    private final List<Message> copies = new ArrayList<>();
+    private final List<Runnable> copies = new ArrayList<>();
     private Faults faults = Faults.NONE;
 
-    SimNetwork(long seed, Agenda agenda, Observers observers, Consumer<Message> delivery) {
+    SimNetwork(long seed, Agenda agenda, Observers observers) {
         this.seed = Lots.with(Lots.mix(seed), "network");
         this.agenda = agenda;
         this.observers = observers;
-        this.delivery = delivery;
     }
 
     private SimLink link(NodeId from, NodeId to) {
@@ -140,9 +137,9 @@ public final class SimNetwork {
     /** Delivers all copies now, long after the original messages, and makes no more. */
     public void deliverCopies() {
         copied.clear();
-        List<Message> late = new ArrayList<>(copies);
+        List<Runnable> late = new ArrayList<>(copies);
         copies.clear();
-        late.forEach(delivery);
+        late.forEach(Runnable::run);
     }
 
     /** Returns whether the link from {@code from} to {@code to} is cut. */
@@ -150,9 +147,9 @@ public final class SimNetwork {
         return link(from, to).isCut(agenda.now());
     }
 
-    void send(Message message) {
+    void send(Message message, Runnable arrival) {
         if (copied.stream().anyMatch(condition -> condition.test(message))) {
-            copies.add(message);
+            copies.add(arrival);
         }
         SimLink link = link(message.envelope().from(), message.envelope().to());
         Faults weather = link.weather(faults);
@@ -171,9 +168,9 @@ public final class SimNetwork {
             lose(message, "too many wait at the narrow link");
             return;
         }
-        deliver(link, message, queued + delay(weather, Lots.with(lot, 2)));
+        deliver(link, message, arrival, queued + delay(weather, Lots.with(lot, 2)));
         if (Lots.happens(Lots.with(lot, 3), weather.duplicate())) {
-            deliver(link, message, queued + delay(weather, Lots.with(lot, 4)));
+            deliver(link, message, arrival, queued + delay(weather, Lots.with(lot, 4)));
         }
     }
 
@@ -195,7 +192,7 @@ public final class SimNetwork {
         return delay + (long) (most * Math.min(LONGEST_TAIL, 1 / (1 - unit)));
     }
 
-    private void deliver(SimLink link, Message message, long delay) {
+    private void deliver(SimLink link, Message message, Runnable arrival, long delay) {
         long connection = link.connection();
         agenda.in(delay, () -> {
             if (link.isCut(agenda.now())) {
@@ -203,7 +200,7 @@ public final class SimNetwork {
             } else if (link.hasLost(connection, agenda.now())) {
                 lose(message, "the connection was reset on its way");
             } else {
-                delivery.accept(message);
+                arrival.run();
             }
         });
     }

@@ -82,7 +82,7 @@ final class SimProcess {
 
     private void send(Message message) {
         world.observers().tell(one -> one.sends(server, message));
-        world.network().send(message);
+        world.send(server, message);
     }
 
     /** Runs an action in the process, now or after a pause; does nothing if it has ended. */

@@ -86,6 +86,10 @@ public final class SimServer {
         return starts;
     }
 
+    long incarnation() {
+        return config.incarnation();
+    }
+
     /** Returns whether its process is running and leads. */
     public boolean isLeader() {
         return isRunning() && seen.isLeader();

@@ -49,6 +49,8 @@ public final class Simulation {
     private final Failures failures;
     private final Map<NodeId, SimServer> servers = new TreeMap<>();
     private final Optional<SimWatch> watch;
+    private final SimAdmission admission = new SimAdmission();
+    private Optional<Simulation> otherLog = Optional.empty();
     private Faults faults;
     private int maxRecentKeys;
     private long disks;
@@ -56,6 +58,7 @@ public final class Simulation {
     private Simulation(Builder builder) {
         this.builder = builder;
         this.seed = builder.seed;
+        this.disks = builder.firstDisk;
         this.maxRecentKeys = builder.maxRecentKeys;
         this.chronicle = new Chronicle(builder.initial, builder.machine.get(), builder.snapshotsMayDiffer);
         this.checker = new SafetyChecker(servers, chronicle);
@@ -63,7 +66,7 @@ public final class Simulation {
         // The checker comes last, so that the others have seen an event before a violation ends the run.
         this.observers =
                 new Observers(coverage, builder.recording.observer(seed, agenda::now), builder.tracer, checker);
-        this.network = new SimNetwork(seed, agenda, observers, this::deliver);
+        this.network = new SimNetwork(seed, agenda, observers);
         this.roll = new Roll(servers, chronicle);
         this.failures = new Failures(seed, agenda, trace, roll);
         faults(builder.calm);
@@ -128,6 +131,8 @@ public final class Simulation {
         private Supplier<StateMachine> machine = Echo::new;
         private UnaryOperator<RaftConfig.Builder> config = UnaryOperator.identity();
         private boolean snapshotsMayDiffer;
+        private boolean hasAdmission;
+        private long firstDisk;
         private Faults calm = Faults.NONE;
         private Limits limits = Limits.NONE;
         private int maxRecentKeys = Integer.MAX_VALUE;
@@ -209,6 +214,18 @@ public final class Simulation {
         /** Makes only these servers members; the others run, and no client calls them. */
         Builder members(List<NodeId> members) {
             this.initial = Configuration.ofVoters(members);
+            return this;
+        }
+
+        /** Says whether requests pass the admission rule of the nodes; without it, the protocol must defend itself. */
+        Builder admission(boolean isUsed) {
+            this.hasAdmission = isUsed;
+            return this;
+        }
+
+        /** Gives the disks other incarnations than those of a simulation with the same seed. */
+        Builder otherDisks() {
+            this.firstDisk = Integer.MAX_VALUE;
             return this;
         }
 
@@ -445,8 +462,34 @@ public final class Simulation {
                         server != null && server.isRunning() && server.status().asleep());
     }
 
-    private void deliver(Message message) {
-        server(message.envelope().to()).receive(message);
+    /** Sends the messages for servers that do not run here to those of the same ids in {@code other}, which has another log. */
+    void sharesNetworkWith(Simulation other) {
+        otherLog = Optional.of(other);
+    }
+
+    void send(SimServer from, Message message) {
+        SimServer own = servers.get(message.envelope().to());
+        SimServer to = otherLog.map(
+                        other -> other.servers.get(message.envelope().to()))
+                .filter(other -> own == null || !own.isRunning())
+                .orElse(own);
+        if (to == null) {
+            throw new IllegalArgumentException("there is no receiver for " + message);
+        }
+        SafetyChecker.require(
+                to.equals(own)
+                        || !to.isRunning()
+                        || SimAdmission.isRequest(message)
+                        || message instanceof Message.PreVoteResponse,
+                () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
+        BooleanSupplier isAdmitted = builder.hasAdmission ? admission.check(from, to, message) : () -> true;
+        network.send(message, () -> {
+            if (isAdmitted.getAsBoolean()) {
+                to.receive(message);
+            } else {
+                observers.tell(one -> one.loses(message, "its sender is not admitted"));
+            }
+        });
     }
 
     /** Reports the end of the connections to the peers of a process that ended. */

@@ -52,6 +52,12 @@ final class MembershipMutants {
                         "Membership.java",
                         "                && !server.configuration().isIncomingVoter(server.self());",
                         "                && !server.configuration().isVoter(server.self())\n                && noOpIndex < 0;",
-                        "a removed leader"));
+                        "a removed leader"),
+                simulated(
+                        "the indexes of two logs are compared",
+                        "Handshake.java",
+                        "boolean isSameLog = isSameLog(sender);",
+                        "boolean isSameLog = true;",
+                        "the identity of a log"));
     }
 }

@@ -1,0 +1,95 @@
+package io.raftlite.sim;
+
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The end of a run in which a majority of the first members lose their disks, and found the cluster again. The other members
+ * still run with the old log, and an operator who does not know that changes the members of the new cluster.
+ *
+ * <p>Each log is a simulation of its own with its own checker, and the two share the network. Nothing but pre-votes may pass
+ * between them.
+ */
+final class MajorityLoss {
+    private static final Duration SLICE = Duration.ofMillis(20);
+    private static final int ROUNDS = 4;
+    private static final long MOST_EVENTS = 40_000;
+
+    private final Simulation old;
+    private final Simulation fresh;
+    private final Lots lots;
+
+    /** @param fresh a cluster with the same first members as {@code old}, on other disks, of which no server runs */
+    MajorityLoss(Simulation old, Simulation fresh, Lots lots) {
+        this.old = old;
+        this.fresh = fresh;
+        this.lots = lots;
+    }
+
+    void pass() {
+        List<SimServer> wiped = new ArrayList<>(fresh.servers());
+        while (wiped.size() > fresh.servers().size() / 2 + 1) {
+            wiped.remove(lots.oneOf(wiped));
+        }
+        List<NodeId> lost = wiped.stream().map(SimServer::id).toList();
+        List<SimServer> survivors = new ArrayList<>();
+        for (SimServer server : old.servers()) {
+            if (!lost.contains(server.id()) && hasTheLog(server)) {
+                survivors.add(server);
+            } else if (server.isRunning()) {
+                server.crash();
+            }
+        }
+        if (survivors.isEmpty()) {
+            return;
+        }
+        old.coverage().count(Situation.MAJORITY_LOST);
+        old.agenda().limit(old.events() + MOST_EVENTS);
+        old.sharesNetworkWith(fresh);
+        fresh.sharesNetworkWith(old);
+        wiped.forEach(SimServer::start);
+        for (int round = 0; round < ROUNDS; round++) {
+            run(lots.between(5, 50));
+            fresh.leader().ifPresent(leader -> operate(leader, lots.oneOf(survivors)));
+        }
+        run(20);
+    }
+
+    private boolean hasTheLog(SimServer server) {
+        return server.isRunning()
+                && server.status().logId() != 0
+                && old.configuration().contains(server.id())
+                && !server.isForeignTo(old.configuration());
+    }
+
+    /** Writes to the new log, and raises the index of its configuration or tries to take in a member of the old one. */
+    private void operate(SimServer leader, SimServer survivor) {
+        for (long writes = lots.between(1, 60); writes > 0; writes--) {
+            var unused = leader.submit(Registers.add("n", 1));
+        }
+        NodeId id = survivor.id();
+        ConfigurationChange.Step step;
+        if (lots.happens(0.5)) {
+            step = new ConfigurationChange.Move(leader.id(), leader.id() + ":" + lots.between(1, 999));
+        } else if (leader.status().configuration().contains(id)) {
+            step = new ConfigurationChange.Remove(id);
+        } else {
+            step = new ConfigurationChange.Add(id, id.value(), true);
+        }
+        var unused = leader.change(new ConfigurationChange(List.of(step), 0, false));
+        if (lots.happens(0.3)) {
+            survivor.crash();
+            survivor.start();
+        }
+    }
+
+    private void run(long slices) {
+        for (long slice = 0; slice < slices; slice++) {
+            old.run(SLICE);
+            fresh.run(SLICE);
+        }
+    }
+}
