@@ -33,6 +33,9 @@ record Batch(List<Command> commands) implements Content {
 
     static final String TYPE = "application/vnd.raft-lite.batch";
 
+    /** No node takes more commands in a batch. */
+    private static final int MAX_RESULTS = 1_024;
+
     private static final byte ALONE = 0;
     private static final byte IN_SESSION = 1;
     private static final int HEAD_BYTES = Integer.BYTES + 1;
@@ -88,6 +91,9 @@ record Batch(List<Command> commands) implements Content {
         ByteBuffer in = ByteBuffer.wrap(body);
         try {
             do {
+                if (answers.size() == MAX_RESULTS) {
+                    throw new ProtocolException("its response to a batch has more than " + MAX_RESULTS + " results");
+                }
                 int length = in.getInt();
                 ByteBuffer frame = in.slice(in.position(), length);
                 in.position(in.position() + length);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads server-sent events from a node. Only {@link #cancel} may be called by other threads than the reading one. */
 final class EventStream implements Closeable {
-    private static final long MAX_LINE_BYTES = 64L << 20;
+    private static final long MAX_EVENT_BYTES = 64L << 20;
     private static final String ID = "id:";
     private static final String DATA = "data:";
 
@@ -57,7 +57,7 @@ final class EventStream implements Closeable {
         long id = -1;
         StringBuilder data = new StringBuilder();
         while (true) {
-            String line = lines.readUtf8LineStrict(MAX_LINE_BYTES);
+            String line = lines.readUtf8LineStrict(Math.max(0, MAX_EVENT_BYTES - data.length()));
             if (line.startsWith(ID)) {
                 id = number(line.substring(ID.length()).strip());
             } else if (line.startsWith(DATA)) {

@@ -357,7 +357,8 @@ final class KeyFeed {
 
     /** Adds the changes of an event, except for those that a read has already seen. */
     private void read(Event event, List<KeyChange> changes) throws IOException {
-        JsonObject json = Json.object(event.data())
+        // One command can delete any number of keys, so only the size of an event is limited.
+        JsonObject json = Json.object(event.data(), Integer.MAX_VALUE)
                 .orElseThrow(() -> new IOException("the event " + event.id() + " is not readable"));
         Set<String> changed = new HashSet<>();
         for (JsonElement element : Json.array(json, "changes")) {

@@ -29,6 +29,9 @@ import java.util.concurrent.TimeUnit;
  * one sends a write again with the same idempotency key, so it takes effect once.
  */
 final class FirstAttempt {
+    /** Enough for a value of 1 MiB whose characters are all escaped. */
+    private static final int MAX_RESPONSE_BYTES = 8 << 20;
+
     /** A node looks for a leader for two election timeouts before it answers that nothing was done. */
     private static final int LIMIT_MILLIS = 3_000;
 
@@ -196,7 +199,8 @@ final class FirstAttempt {
         int status = connection.getResponseCode();
         boolean isDone = status == HttpURLConnection.HTTP_OK;
         try (InputStream in = isDone ? connection.getInputStream() : connection.getErrorStream()) {
-            JsonObject json = Json.object(in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8))
+            JsonObject json = Json.object(
+                            in == null ? "" : new String(in.readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.UTF_8))
                     .orElse(new JsonObject());
             boolean isRefused = status / 100 == 4 && status != HttpURLConnection.HTTP_CLIENT_TIMEOUT;
             isDoubtful &= !isRefused && !Json.string(json, "outcome").equals("not-applied");

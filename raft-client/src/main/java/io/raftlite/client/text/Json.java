@@ -5,18 +5,31 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
  * Reads the fields of JSON answers. A missing field, or one of another type, has a default value: empty, 0 or false.
  */
 public final class Json {
+    /** Far more than any response of a node has. */
+    private static final int MAX_VALUES = 250_000;
+
     private Json() {}
 
+    /** Parses a response; empty if it is not one object, or has too many values or levels. */
     public static Optional<JsonObject> object(String text) {
-        try {
-            return object(JsonParser.parseString(text));
-        } catch (JsonParseException notJson) {
+        return object(text, MAX_VALUES);
+    }
+
+    /** Parses a text that may have another number of values. */
+    public static Optional<JsonObject> object(String text, int maxValues) {
+        try (JsonReader reader = new BoundedReader(text, maxValues)) {
+            Optional<JsonObject> object = object(JsonParser.parseReader(reader));
+            return reader.peek() == JsonToken.END_DOCUMENT ? object : Optional.empty();
+        } catch (JsonParseException | IOException notJson) {
             return Optional.empty();
         }
     }
