@@ -3,7 +3,6 @@ package io.raftlite.node;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import com.google.gson.stream.JsonWriter;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
@@ -12,6 +11,7 @@ import io.raftlite.Status;
 import io.raftlite.http.Security;
 import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.storage.Birth;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -95,7 +95,7 @@ final class Joining implements AutoCloseable {
     private static Birth learn(NodeConfig config, URI contact, OkHttpClient client) throws IOException {
         Request question = OwnRequests.to(config, contact + "/api/v1/cluster").build();
         try (Response response = client.newCall(question).execute()) {
-            String answer = response.body().string();
+            String answer = JsonTree.text(response.body().byteStream());
             if (response.code() == UNAUTHORIZED) {
                 throw new IOException("it does not take this node for a member; start it with the same --tokens as the"
                         + " others, and with a certificate that has one of the names in their --tls-members");
@@ -103,7 +103,7 @@ final class Joining implements AutoCloseable {
             if (!response.isSuccessful()) {
                 throw new IOException(detail(answer));
             }
-            JsonObject cluster = JsonParser.parseString(answer).getAsJsonObject();
+            JsonObject cluster = JsonTree.object(answer);
             // In the simple form, the id of every member is its address.
             boolean simple = true;
             for (JsonElement element : cluster.getAsJsonArray("members")) {
@@ -194,7 +194,7 @@ final class Joining implements AutoCloseable {
                     isKnown = true;
                     return;
                 }
-                refusal = detail(response.body().string());
+                refusal = detail(JsonTree.text(response.body().byteStream()));
             } catch (IOException unreachable) {
                 silence = contact + " cannot be reached: " + unreachable.getMessage();
             }
@@ -216,10 +216,7 @@ final class Joining implements AutoCloseable {
     /** Returns the detail of a problem document, or the whole text of any other answer. */
     private static String detail(String answer) {
         try {
-            return JsonParser.parseString(answer)
-                    .getAsJsonObject()
-                    .get("detail")
-                    .getAsString();
+            return JsonTree.object(answer).get("detail").getAsString();
         } catch (JsonParseException | IllegalStateException | NullPointerException other) {
             return answer.strip();
         }

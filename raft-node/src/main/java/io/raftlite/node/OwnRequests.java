@@ -1,10 +1,10 @@
 package io.raftlite.node;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.raftlite.http.Security;
 import io.raftlite.node.access.Access;
 import io.raftlite.node.access.Tokens;
+import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -34,7 +34,7 @@ public final class OwnRequests {
                 .header("Connection", "close")
                 .build();
         try (Response response = security.client(limit).build().newCall(request).execute()) {
-            return JsonParser.parseString(response.body().string()).getAsJsonObject();
+            return JsonTree.object(JsonTree.text(response.body().byteStream()));
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.raftlite.node.api;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.Status;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
+import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -129,7 +129,7 @@ public final class MemberStatuses {
             if (!answer.isSuccessful()) {
                 throw new RefusedException(answer.code());
             }
-            return JsonParser.parseString(answer.body().string()).getAsJsonObject();
+            return JsonTree.object(JsonTree.text(answer.body().byteStream()));
         }
     }
 

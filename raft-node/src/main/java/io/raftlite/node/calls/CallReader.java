@@ -1,5 +1,6 @@
 package io.raftlite.node.calls;
 
+import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
@@ -42,6 +43,9 @@ public final class CallReader {
     static final int FORMAT = 1;
     static final int MAX_CALLS = 1_024;
     static final int MAX_TEXT_BYTES = 4_096;
+
+    /** Each step concerns another member, of the configuration before the change or after it. */
+    private static final int MAX_STEPS = 2 * Configuration.MAX_MEMBERS;
 
     static final int ANONYMOUS = 0;
     static final int IN_SESSION = 1;
@@ -150,6 +154,9 @@ public final class CallReader {
         boolean force = frame.get() != 0;
         List<ConfigurationChange.Step> steps = new ArrayList<>();
         while (frame.hasRemaining()) {
+            if (steps.size() == MAX_STEPS) {
+                throw new IllegalArgumentException("its change has more than " + MAX_STEPS + " steps");
+            }
             steps.add(step(frame.get(), NodeId.of(text(frame)), text(frame)));
         }
         return new ConfigurationChange(steps, expectedIndex, force);

@@ -3,7 +3,7 @@ package io.raftlite.node.demo;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.raftlite.node.http.JsonTree;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,9 +18,8 @@ record Body(List<String> nodes, int value) {
     static Body read(Action action, String text) {
         JsonObject json;
         try {
-            JsonElement element = JsonParser.parseString(text.isBlank() ? "{}" : text);
-            json = element.getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException malformed) {
+            json = JsonTree.object(text.isBlank() ? "{}" : text);
+        } catch (JsonParseException malformed) {
             throw new IllegalArgumentException("the body is not a JSON object", malformed);
         }
         List<String> nodes = new ArrayList<>();

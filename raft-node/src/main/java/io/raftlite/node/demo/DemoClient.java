@@ -2,7 +2,7 @@ package io.raftlite.node.demo;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
+import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,8 +43,7 @@ public final class DemoClient {
         }
         boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
         try (InputStream answer = isDone ? connection.getInputStream() : connection.getErrorStream()) {
-            JsonObject json = JsonParser.parseString(new String(answer.readAllBytes(), StandardCharsets.UTF_8))
-                    .getAsJsonObject();
+            JsonObject json = JsonTree.object(JsonTree.text(answer));
             if (!isDone) {
                 throw new IllegalArgumentException(json.get("detail").getAsString());
             }

@@ -3,14 +3,13 @@ package io.raftlite.node.demo;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -158,8 +157,7 @@ public final class RunningDemo implements AutoCloseable {
                 connection.setConnectTimeout(LIMIT_MILLIS);
                 connection.setReadTimeout(LIMIT_MILLIS);
                 try (InputStream body = connection.getInputStream()) {
-                    return read(JsonParser.parseString(new String(body.readAllBytes(), StandardCharsets.UTF_8))
-                            .getAsJsonObject());
+                    return read(JsonTree.object(JsonTree.text(body)));
                 }
             } catch (IOException | JsonParseException | IllegalStateException notYet) {
                 return Optional.empty();

@@ -2,9 +2,9 @@ package io.raftlite.node.events;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.raftlite.NodeId;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -93,7 +93,7 @@ final class MemberFeed implements AutoCloseable {
     }
 
     private void take(String message) {
-        JsonObject data = JsonParser.parseString(message).getAsJsonObject();
+        JsonObject data = JsonTree.object(message);
         Optional.ofNullable(data.getAsJsonArray("nodes"))
                 .ifPresent(nodes -> nodes.forEach(one -> take(one.getAsJsonObject())));
         Optional.ofNullable(data.getAsJsonArray("events"))

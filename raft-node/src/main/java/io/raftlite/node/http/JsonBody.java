@@ -3,7 +3,7 @@ package io.raftlite.node.http;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
-import io.raftlite.http.codec.StrictJson;
+import io.raftlite.http.codec.BoundedJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -34,20 +34,33 @@ public final class JsonBody {
         }
     }
 
+    /**
+     * What the lists of a body may contain.
+     *
+     * @param maxItems the limit for all lists together, which applies while they are parsed
+     * @param tooMany the error beyond that limit
+     * @param parts the fields of all objects in lists
+     */
+    public record Lists(int maxItems, String tooMany, Map<String, Kind> parts) {
+        private static final Lists NONE = new Lists(0, "there can be no list here", Map.of());
+    }
+
     private static final long MAX_NUMBER = (1L << 53) - 1;
     private static final int MAX_DIGITS = 16;
+    private static final int MAX_SHOWN = 100;
 
     /** Gson's advice for programmers, which does not help the client. */
     private static final String PARSER_ADVICE =
             "Use JsonReader.setStrictness(Strictness.LENIENT) to accept malformed JSON";
 
     private final String form;
-    private final Map<String, Kind> parts;
+    private final Lists lists;
     private final Map<String, Object> values = new TreeMap<>();
+    private int itemCount;
 
-    private JsonBody(String form, Map<String, Kind> parts) {
+    private JsonBody(String form, Lists lists) {
         this.form = form;
-        this.parts = parts;
+        this.lists = lists;
     }
 
     /**
@@ -57,17 +70,13 @@ public final class JsonBody {
      * @throws IllegalArgumentException saying what is wrong
      */
     public static JsonBody parse(ByteBuffer body, String form, Map<String, Kind> known) {
-        return parse(body, form, known, Map.of());
+        return parse(body, form, known, Lists.NONE);
     }
 
-    /**
-     * Parses a body like the other method.
-     *
-     * @param parts the fields of all objects in lists
-     */
-    public static JsonBody parse(ByteBuffer body, String form, Map<String, Kind> known, Map<String, Kind> parts) {
-        JsonBody parsed = new JsonBody(form, parts);
-        try (JsonReader json = StrictJson.reader(parsed.text(body))) {
+    /** Parses a body that has lists, like the other method. */
+    public static JsonBody parse(ByteBuffer body, String form, Map<String, Kind> known, Lists lists) {
+        JsonBody parsed = new JsonBody(form, lists);
+        try (JsonReader json = BoundedJson.reader(parsed.text(body))) {
             if (json.peek() != JsonToken.BEGIN_OBJECT) {
                 throw new IllegalArgumentException(form);
             }
@@ -102,7 +111,8 @@ public final class JsonBody {
             String name = json.nextName();
             Kind kind = known.get(name);
             if (kind == null) {
-                throw new IllegalArgumentException("the field \"" + name + "\" is unknown; " + form);
+                String shown = name.length() <= MAX_SHOWN ? name : name.substring(0, MAX_SHOWN) + "…";
+                throw new IllegalArgumentException("the field \"" + shown + "\" is unknown; " + form);
             }
             if (values.containsKey(name)) {
                 throw new IllegalArgumentException("the field \"" + name + "\" is there twice");
@@ -136,14 +146,17 @@ public final class JsonBody {
         List<Object> items = new ArrayList<>();
         json.beginArray();
         while (json.hasNext()) {
+            if (++itemCount > lists.maxItems) {
+                throw new IllegalArgumentException(lists.tooMany);
+            }
             if (json.peek() != (kind == Kind.TEXTS ? JsonToken.STRING : JsonToken.BEGIN_OBJECT)) {
                 throw new IllegalArgumentException("the field \"" + name + "\" must be " + kind.words);
             }
             if (kind == Kind.TEXTS) {
                 items.add(json.nextString());
             } else {
-                JsonBody item = new JsonBody(form, Map.of());
-                item.readFields(json, parts);
+                JsonBody item = new JsonBody(form, Lists.NONE);
+                item.readFields(json, lists.parts);
                 items.add(item);
             }
         }

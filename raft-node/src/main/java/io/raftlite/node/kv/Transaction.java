@@ -32,6 +32,9 @@ public record Transaction(List<Condition> conditions, List<Step> steps) {
     /** The maximum number of conditions and steps together. */
     public static final int MAX_PARTS = 1_000;
 
+    /** The error beyond {@link #MAX_PARTS}. */
+    public static final String TOO_MANY = "a transaction has at most " + MAX_PARTS + " conditions and steps";
+
     private static final int INDEX_DIGITS = 20;
 
     private static final int LONG_VALUE = 1 << 10;
@@ -231,11 +234,11 @@ public record Transaction(List<Condition> conditions, List<Step> steps) {
         try {
             in.position(in.position() + Kind.HEADER_BYTES);
             List<Condition> conditions = new ArrayList<>();
-            for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+            for (int left = readCount(in, MAX_PARTS); left > 0; left--) {
                 conditions.add(readCondition(in));
             }
             List<Step> steps = new ArrayList<>();
-            for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
+            for (int left = readCount(in, MAX_PARTS - conditions.size()); left > 0; left--) {
                 steps.add(readStep(in));
             }
             Packet.requireEnd(in);
@@ -245,6 +248,14 @@ public record Transaction(List<Condition> conditions, List<Step> steps) {
         } catch (BufferUnderflowException damaged) {
             throw new IllegalArgumentException("the transaction is damaged", damaged);
         }
+    }
+
+    private static int readCount(ByteBuffer in, int max) {
+        int count = Short.toUnsignedInt(in.getShort());
+        if (count > max) {
+            throw new IllegalArgumentException(TOO_MANY);
+        }
+        return count;
     }
 
     private static Condition readCondition(ByteBuffer in) {
@@ -285,7 +296,7 @@ public record Transaction(List<Condition> conditions, List<Step> steps) {
      */
     public void requireValid() {
         if (conditions.size() + steps.size() > MAX_PARTS) {
-            throw new IllegalArgumentException("a transaction has at most " + MAX_PARTS + " conditions and steps");
+            throw new IllegalArgumentException(TOO_MANY);
         }
         conditions.forEach(condition -> Command.requireKey(condition.key));
         Set<String> appended = new HashSet<>();

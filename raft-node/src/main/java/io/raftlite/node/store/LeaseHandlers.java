@@ -33,6 +33,9 @@ final class LeaseHandlers {
     /** The maximum number of leases that one request opens. */
     private static final int MAX_OPENED = 1_000;
 
+    private static final JsonBody.Lists OPENED = leases(MAX_OPENED, "opened");
+    private static final JsonBody.Lists RENEWED = leases(LeaseCommand.MAX_RENEWED, "renewed");
+
     private final ServedNode node;
     private final Gateway gateway;
     private final StoreWrites writes;
@@ -43,6 +46,10 @@ final class LeaseHandlers {
         this.gateway = gateway;
         this.writes = writes;
         this.clients = new ClientLeases(this::ask, members, System::nanoTime);
+    }
+
+    private static JsonBody.Lists leases(int max, String verb) {
+        return new JsonBody.Lists(max, "at most " + max + " leases can be " + verb + " together", Map.of());
     }
 
     List<Route> routes() {
@@ -58,7 +65,8 @@ final class LeaseHandlers {
         JsonBody body = JsonBody.parse(
                 request.body(),
                 OPEN_FORM,
-                Map.of("ttl", JsonBody.Kind.TEXT, "lease", JsonBody.Kind.TEXT, "leases", JsonBody.Kind.TEXTS));
+                Map.of("ttl", JsonBody.Kind.TEXT, "lease", JsonBody.Kind.TEXT, "leases", JsonBody.Kind.TEXTS),
+                OPENED);
         long ttlMillis = TransactionBody.timeToLive(body.requireText("ttl"));
         if (body.has("leases")) {
             body.requireOnly("leases", "ttl");
@@ -85,9 +93,8 @@ final class LeaseHandlers {
 
     /** Opens leases with one log entry for each, which are written together. */
     private CompletableFuture<Answer> openAll(ApiRequest request, List<String> leases, long ttlMillis) {
-        if (leases.isEmpty() || leases.size() > MAX_OPENED) {
-            throw new IllegalArgumentException(
-                    "\"leases\" has " + leases.size() + " ids, and can have 1 to " + MAX_OPENED);
+        if (leases.isEmpty()) {
+            throw new IllegalArgumentException("\"leases\" has 0 ids, and can have 1 to " + MAX_OPENED);
         }
         List<Long> ids = leases.stream().map(LeaseId::parse).toList();
         List<ByteBuffer> commands =
@@ -105,7 +112,7 @@ final class LeaseHandlers {
     }
 
     private CompletableFuture<Answer> renew(ApiRequest request) {
-        JsonBody body = JsonBody.parse(request.body(), RENEW_FORM, Map.of("leases", JsonBody.Kind.TEXTS));
+        JsonBody body = JsonBody.parse(request.body(), RENEW_FORM, Map.of("leases", JsonBody.Kind.TEXTS), RENEWED);
         List<Long> leases = body.texts("leases").stream().map(LeaseId::parse).toList();
         if (leases.isEmpty()) {
             throw new IllegalArgumentException("there is no lease to renew; " + RENEW_FORM);

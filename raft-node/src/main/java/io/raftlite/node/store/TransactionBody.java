@@ -38,6 +38,8 @@ final class TransactionBody {
             "ttl", JsonBody.Kind.TEXT,
             "lease", JsonBody.Kind.TEXT);
 
+    private static final JsonBody.Lists LISTS = new JsonBody.Lists(Transaction.MAX_PARTS, Transaction.TOO_MANY, PARTS);
+
     private TransactionBody() {}
 
     /**
@@ -46,7 +48,7 @@ final class TransactionBody {
      * @throws IllegalArgumentException saying what is wrong
      */
     static Transaction parse(ByteBuffer body) {
-        JsonBody fields = JsonBody.parse(body, FORM, FIELDS, PARTS);
+        JsonBody fields = JsonBody.parse(body, FORM, FIELDS, LISTS);
         List<Condition> conditions =
                 fields.objects("if").stream().map(TransactionBody::condition).toList();
         List<Step> steps =

@@ -23,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Gson's reader is too lenient for a protocol: it reads the string {@code "7"} and the fraction {@code 7.0} as the
  * number 7, and accepts a field that comes twice. Here each value must have exactly the type that is asked for. What
- * nobody asks for may be anything, down to the depth {@link StrictJson#MAX_DEPTH}.
+ * nobody asks for may be anything, down to the depth {@link BoundedJson#MAX_DEPTH}.
  */
 public final class JsonFields {
     private static final int MAX_DIGITS = 16;
     private static final int MAX_PATH_LENGTH = 120;
+    /** Leaves later releases space for their fields. */
+    private static final int MAX_FIELDS = 256;
+
+    private static final int MAX_NAME_LENGTH = 256;
     private static final String ENTRIES = "entries";
 
     /** A value as it is written; the text of an object, an array and null is empty. */
@@ -43,7 +47,7 @@ public final class JsonFields {
 
     /** Reads a body that must be one JSON object and nothing else. */
     public static JsonFields parse(byte[] body) throws MalformedException {
-        JsonReader reader = StrictJson.reader(text(body));
+        JsonReader reader = BoundedJson.reader(text(body));
         try {
             JsonFields fields = read(reader);
             if (reader.peek() != JsonToken.END_DOCUMENT) {
@@ -57,7 +61,7 @@ public final class JsonFields {
                             : "body ends in the middle of the JSON object");
         } catch (IOException e) {
             throw new MalformedException("body is not valid JSON at " + Quote.plain(reader.getPath(), MAX_PATH_LENGTH)
-                    + ": send one JSON object, nested at most " + StrictJson.MAX_DEPTH + " levels deep");
+                    + ": send one JSON object, nested at most " + BoundedJson.MAX_DEPTH + " levels deep");
         }
     }
 
@@ -81,6 +85,7 @@ public final class JsonFields {
         reader.beginObject();
         while (reader.hasNext()) {
             String name = reader.nextName();
+            fields.requireCapacityFor(name);
             JsonToken type = reader.peek();
             String text = "";
             if (type == JsonToken.NUMBER || type == JsonToken.STRING) {
@@ -101,6 +106,16 @@ public final class JsonFields {
         return fields;
     }
 
+    private void requireCapacityFor(String name) throws MalformedException {
+        if (values.size() == MAX_FIELDS) {
+            throw new MalformedException(path + " has more than " + MAX_FIELDS + " fields");
+        }
+        if (name.length() > MAX_NAME_LENGTH) {
+            throw new MalformedException(path + " has a field name of more than " + MAX_NAME_LENGTH + " characters");
+        }
+    }
+
+    /** Only the body's size limits their number, which the sender's settings decide; the fields of an entry are not kept. */
     private void readEntries(JsonReader reader) throws IOException, MalformedException {
         reader.beginArray();
         while (reader.hasNext()) {

@@ -1,0 +1,109 @@
+package io.raftlite.http.codec;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.MalformedJsonException;
+import java.io.IOException;
+import java.io.StringReader;
+
+/**
+ * Reads JSON from the network, and stops at the first value or level too many. A limit on bytes is not enough: the three bytes
+ * of an empty object in a list take forty times as much heap. Gson has no limit on values, and an older one that an
+ * application may bring has none on depth.
+ */
+public final class BoundedJson extends JsonReader {
+    /** The maximum depth of nested objects and arrays; messages need three levels. */
+    static final int MAX_DEPTH = 16;
+
+    private static final boolean HAS_STRICTNESS = hasStrictness();
+
+    private final int maxValues;
+    private int values;
+    private int depth;
+
+    /** Creates a reader that is as lenient as Gson is by default. */
+    public BoundedJson(String text, int maxValues) {
+        super(new StringReader(text));
+        this.maxValues = maxValues;
+    }
+
+    private static boolean hasStrictness() {
+        try {
+            new JsonReader(new StringReader("")).setStrictness(Strictness.STRICT);
+            return true;
+        } catch (LinkageError older) {
+            return false;
+        }
+    }
+
+    /** Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the values that it keeps. */
+    public static JsonReader reader(String text) {
+        JsonReader reader = new BoundedJson(text, Integer.MAX_VALUE);
+        if (HAS_STRICTNESS) {
+            reader.setStrictness(Strictness.STRICT);
+        }
+        return reader;
+    }
+
+    @Override
+    public boolean hasNext() throws IOException {
+        boolean hasNext = super.hasNext();
+        if (hasNext && ++values > maxValues) {
+            throw new MalformedJsonException("the JSON has more than " + maxValues + " values");
+        }
+        return hasNext;
+    }
+
+    @Override
+    public void beginArray() throws IOException {
+        descend();
+        super.beginArray();
+    }
+
+    @Override
+    public void beginObject() throws IOException {
+        descend();
+        super.beginObject();
+    }
+
+    private void descend() throws IOException {
+        if (++depth > MAX_DEPTH) {
+            throw new MalformedJsonException("the JSON is nested more than " + MAX_DEPTH + " levels deep");
+        }
+    }
+
+    @Override
+    public void endArray() throws IOException {
+        depth--;
+        super.endArray();
+    }
+
+    @Override
+    public void endObject() throws IOException {
+        depth--;
+        super.endObject();
+    }
+
+    /** Gson's own method does not call the ones above, so it would not count the levels. */
+    @Override
+    public void skipValue() throws IOException {
+        switch (peek()) {
+            case BEGIN_ARRAY -> {
+                beginArray();
+                while (hasNext()) {
+                    skipValue();
+                }
+                endArray();
+            }
+            case BEGIN_OBJECT -> {
+                beginObject();
+                while (hasNext()) {
+                    var unused = nextName();
+                    skipValue();
+                }
+                endObject();
+            }
+            default -> super.skipValue();
+        }
+    }
+}
