@@ -3,10 +3,8 @@ package io.raftlite.node.kv;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +29,7 @@ public final class Command {
     private Command(@Nullable String text, Optional<Verb> verb, List<String> arguments) {
         this.text = text;
         this.verb = verb;
-        this.arguments = List.copyOf(arguments);
+        this.arguments = arguments;
     }
 
     /**
@@ -60,7 +58,7 @@ public final class Command {
             int equals = requireSetting(text, start);
             return List.of(text.substring(start, equals).strip(), text.substring(equals + 1));
         }
-        List<String> words = words(text.substring(start));
+        List<String> words = new Words(text, start);
         switch (verb) {
             case GET -> require(words.size() == 1, verb);
             case DEL -> require(!words.isEmpty(), verb);
@@ -84,15 +82,6 @@ public final class Command {
         int keyEnd = Math.min(skip(text, key, false), equals);
         require(key < keyEnd && skip(text, keyEnd, true) >= equals, Verb.SET);
         return equals;
-    }
-
-    private static List<String> words(String text) {
-        List<String> words = new ArrayList<>();
-        StringTokenizer tokens = new StringTokenizer(text);
-        while (tokens.hasMoreTokens()) {
-            words.add(tokens.nextToken());
-        }
-        return words;
     }
 
     private static void requireKey(String key, Verb verb) {

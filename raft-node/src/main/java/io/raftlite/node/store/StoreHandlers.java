@@ -64,6 +64,10 @@ final class StoreHandlers {
     CompletableFuture<Answer> submit(ApiRequest request) {
         SubmitBody body = SubmitBody.parse(request.body());
         ByteBuffer text = body.data().duplicate();
+        Optional<Answer> tooLarge = writes.tooLarge(text);
+        if (tooLarge.isPresent()) {
+            return CompletableFuture.completedFuture(tooLarge.get());
+        }
         Optional<Command> query = body.query();
         requireSubmittable(body.data());
         StoreRights.requireCommand(request.sender().rights(), text, query.isPresent());

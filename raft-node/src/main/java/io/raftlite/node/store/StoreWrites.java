@@ -89,10 +89,14 @@ final class StoreWrites {
                 .orElseGet(write);
     }
 
+    /** Returns the refusal of a command that is too large; ask before parsing it, which takes several times its size. */
+    Optional<Answer> tooLarge(ByteBuffer command) {
+        return Calls.tooLarge(command).map(refusal -> Problem.answer(refusal, members));
+    }
+
     /** Returns why a command is not even sent to the leader: it is too large, or its client has used up its share. */
     Optional<Answer> refusal(Rights rights, ByteBuffer command) {
-        return Calls.tooLarge(command)
-                .map(refusal -> Problem.answer(refusal, members))
+        return tooLarge(command)
                 .or(() -> shares.isUsedUp(rights, command)
                         ? Optional.of(Problem.MEMORY_FULL.answer(
                                 "the keys that '" + rights.name() + "' may write take half of the store's memory;"

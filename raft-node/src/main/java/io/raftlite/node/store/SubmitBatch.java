@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,10 @@ final class SubmitBatch {
         try {
             SubmitBody body = form.read(command);
             ByteBuffer data = body.data();
+            Optional<Answer> tooLarge = writes.tooLarge(data);
+            if (tooLarge.isPresent()) {
+                return new Item(data, null, null, tooLarge.get());
+            }
             Optional<Command> query = body.query();
             StoreHandlers.requireSubmittable(data);
             StoreRights.requireCommand(rights, data, query.isPresent());
@@ -117,13 +122,19 @@ final class SubmitBatch {
                 || items.stream().noneMatch(item -> item.origin != null)) {
             return Set.of();
         }
-        Set<ByteBuffer> queries = new HashSet<>();
+        // A batch has few queries, but its commands may name millions of keys.
+        Set<ByteBuffer> queries =
+                items.stream().flatMap(item -> Stream.ofNullable(item.query)).collect(Collectors.toSet());
+        Set<ByteBuffer> changed = new HashSet<>();
         for (Item item : items) {
             if (item.origin != null) {
-                changedKeys(item.text).forEach(key -> queries.add(Query.get(key)));
+                changedKeys(item.text).stream()
+                        .map(Query::get)
+                        .filter(queries::contains)
+                        .forEach(changed::add);
             }
         }
-        return queries;
+        return changed;
     }
 
     private static List<String> changedKeys(ByteBuffer command) {

@@ -1,0 +1,52 @@
+package io.raftlite.node.kv;
+
+import java.util.AbstractList;
+
+/**
+ * The words of a command, as a view of its text. {@code DEL} takes any number of keys, and a string for each short one would need
+ * twenty-five times the memory of the command.
+ */
+final class Words extends AbstractList<String> {
+    /** The log has commands that were split at exactly these characters. */
+    private static final String SEPARATORS = " \t\n\r\f";
+
+    private final String text;
+    private final int[] starts;
+
+    /** Finds the words from {@code from} on. */
+    Words(String text, int from) {
+        this.text = text;
+        int count = 0;
+        for (int place = from; place < text.length(); place++) {
+            count += isStart(place, from) ? 1 : 0;
+        }
+        this.starts = new int[count];
+        for (int place = from, word = 0; word < count; place++) {
+            if (isStart(place, from)) {
+                starts[word++] = place;
+            }
+        }
+    }
+
+    private boolean isStart(int place, int from) {
+        return !isSeparator(place) && (place == from || isSeparator(place - 1));
+    }
+
+    private boolean isSeparator(int place) {
+        return SEPARATORS.indexOf(text.charAt(place)) >= 0;
+    }
+
+    @Override
+    public String get(int index) {
+        int end = starts[index];
+        while (end < text.length() && !isSeparator(end)) {
+            end++;
+        }
+        return text.substring(starts[index], end);
+    }
+
+    @Override
+    public int size() {
+        return starts.length;
+    }
+}
