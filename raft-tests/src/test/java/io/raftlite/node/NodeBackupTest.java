@@ -18,6 +18,7 @@ import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -162,7 +163,10 @@ class NodeBackupTest {
         long index = node.backup(own);
         String address = members.get("A").toString();
         send(HttpRequest.newBuilder(URI.create(address + "/api/v1/backup")), BodyHandlers.ofFile(clients));
-        assertThat(own).hasSameBinaryContentAs(clients);
+        try (InputStream first = Backup.content(own);
+                InputStream second = Backup.content(clients)) {
+            assertThat(first.readAllBytes()).isEqualTo(second.readAllBytes());
+        }
         write(node, "SET a=2");
 
         assertThat(node.restore(clients)).isGreaterThan(index);

@@ -10,8 +10,13 @@ import java.util.function.Supplier;
  * and the latest lines of the log. Both belong to the process. Programs that embed a node have none.
  *
  * @param lastBackup returns when the last good backup was made, if the program makes any
+ * @param failingBackup returns why the latest scheduled backup has failed, if it has
  */
-public record ProgramReport(List<Given> settings, Supplier<Optional<Instant>> lastBackup, ProgramLog log) {
+public record ProgramReport(
+        List<Given> settings,
+        Supplier<Optional<Instant>> lastBackup,
+        Supplier<Optional<String>> failingBackup,
+        ProgramLog log) {
     private static volatile ProgramReport ofThisProcess = new ProgramReport(List.of(), ProgramLog.NONE);
 
     /**
@@ -23,7 +28,7 @@ public record ProgramReport(List<Given> settings, Supplier<Optional<Instant>> la
 
     /** The report of a program that makes no backups. */
     public ProgramReport(List<Given> settings, ProgramLog log) {
-        this(settings, Optional::empty, log);
+        this(settings, Optional::empty, Optional::empty, log);
     }
 
     public ProgramReport {

@@ -63,6 +63,8 @@ public final class StatusHandlers {
             writeDisk(json, node.resources().disk(), node.flushes().fastestNanos());
             json.name("slow").value(report.slow().orElse(null));
             json.name("failingTask").value(report.failingTask().orElse(null));
+            json.name("failingBackup")
+                    .value(ProgramReport.ofThisProcess().failingBackup().get().orElse(null));
             if (report.machine().isPresent()) {
                 report.machine().get().write(json);
             }

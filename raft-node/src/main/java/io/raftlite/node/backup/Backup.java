@@ -10,6 +10,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -21,12 +25,13 @@ import java.util.zip.CheckedOutputStream;
  *   8 bytes  "RAFTBACK"
  *   u32      format, 1
  *   u16      length of the cluster's name, the name in UTF-8
- *   u16      length of the origin, the origin in UTF-8: the cluster's id, " index=", and the last index in the content
+ *   u16      length of the origin, the origin in UTF-8: the cluster's id, then " log=" and the identity of its log if
+ *            that is known, " time=" and the time in ISO 8601, " index=" and the last index in the content
  *   content  chunks, each a u32 length above 0 and so many bytes; a length of 0 ends it
  *   u32      CRC32C of everything before
  * </pre>
  *
- * <p>Release 1.0 wrote only the cluster's id as the origin, and shows the origin in its log without reading it. All
+ * <p>Release 1.0 wrote only the cluster's id as the origin. Release 1.1 added the index, and expects it at the end. All
  * numbers are big-endian. Sessions and members are not included: they belong to the original cluster.
  */
 public record Backup(String clusterName, String origin, Snapshot content) {
@@ -47,11 +52,36 @@ public record Backup(String clusterName, String origin, Snapshot content) {
                     : "the backup belongs to another cluster that is also named '" + ownName
                             + "', or to this one before a recovery";
         }
+
+        /** Returns the identity of the log; 0 if it is unknown. */
+        public long logId() {
+            return number("log");
+        }
+
+        /** Returns the last index in the content; 0 if it is unknown. */
+        public long index() {
+            return number("index");
+        }
+
+        private long number(String field) {
+            Matcher value = Pattern.compile(" " + field + "=(\\S+)").matcher(origin);
+            try {
+                return value.find() ? Long.parseLong(value.group(1)) : 0;
+            } catch (NumberFormatException damaged) {
+                return 0;
+            }
+        }
     }
 
     /** Returns the backup of a cluster's state, which has all entries up to {@code index}. */
     public static Backup of(String clusterName, String cluster, long index, Snapshot content) {
-        return new Backup(clusterName, cluster + " index=" + index, content);
+        return new Backup(clusterName, origin(cluster, 0, Instant.now(), index), content);
+    }
+
+    /** Returns the origin of a state that has all entries up to {@code index} of a log, whose identity may be 0. */
+    public static String origin(String cluster, long logId, Instant time, long index) {
+        return cluster + (logId == 0 ? "" : " log=" + logId) + " time=" + time.truncatedTo(ChronoUnit.SECONDS)
+                + " index=" + index;
     }
 
     /** Writes the whole file. */
@@ -101,6 +131,13 @@ public record Backup(String clusterName, String origin, Snapshot content) {
             return header;
         } catch (EOFException cut) {
             throw new IOException("the backup is incomplete", cut);
+        }
+    }
+
+    /** Reads only the header of a file, which may be damaged. */
+    public static Header header(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            return readHeader(in);
         }
     }
 

@@ -1,7 +1,10 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.Status;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.Backup;
+import io.raftlite.node.cli.BackupDirectory.Item;
 import io.raftlite.node.http.Durations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,33 +12,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes backups at intervals, checks each of them, and deletes the oldest. Their names have the node, its cluster and the time,
- * so several nodes can share a directory, and a restarted node goes on. A directory that cannot be used keeps no node down: it
- * may be on another machine, which starts later.
+ * Makes backups at intervals of the monotonic clock, checks each of them, and deletes the oldest of the same log. A directory
+ * that cannot be used keeps no node down: it may be on another machine, which starts later.
  */
 final class BackupSchedule {
     private static final Logger logger = LoggerFactory.getLogger(BackupSchedule.class);
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final String ENDING = ".raft";
     private static final Duration LEAST = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    /** Enough of a cluster's id to tell those that share a directory apart. */
-    private static final int CLUSTER_DIGITS = 8;
-
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
+
+    /** A new log gets its identity soon, and a backup without it would never be pruned. */
+    private static final Duration WAIT_FOR_LOG_ID = Duration.ofSeconds(10);
+
+    /** Longer than any interval, and far from an overflow. */
+    private static final Duration NEVER = ChronoUnit.MILLENNIA.getDuration().multipliedBy(1_000_000);
 
     /** Writes a backup to a new file. */
     interface Writing {
@@ -46,14 +47,28 @@ final class BackupSchedule {
     private final Path directory;
     private final Duration every;
     private final int keep;
-    private volatile String prefix = "";
+    private final LongSupplier nanoTime;
+    private final long startNanos;
     private volatile Instant last = Instant.EPOCH;
+    private volatile Optional<String> failure = Optional.empty();
+    private volatile OptionalLong writingSinceNanos = OptionalLong.empty();
 
-    BackupSchedule(String node, Path directory, Duration every, int keep) {
+    /** The log for which the fields below hold; empty before the first look at the directory. */
+    private OptionalLong logId = OptionalLong.empty();
+
+    /** The age of the last backup of this log at {@code agedNanos}. */
+    private Duration age = NEVER;
+
+    private long agedNanos;
+    private boolean hasOnlyOtherLogs;
+
+    BackupSchedule(String node, Path directory, Duration every, int keep, LongSupplier nanoTime) {
         this.node = node;
         this.directory = directory.toAbsolutePath();
         this.every = every;
         this.keep = keep;
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
     }
 
     /**
@@ -74,7 +89,7 @@ final class BackupSchedule {
             return Optional.empty();
         }
         Path directory = Path.of(settings.get(Setting.BACKUPS));
-        return Optional.of(new BackupSchedule(node, directory, every, Integer.parseInt(keep)));
+        return Optional.of(new BackupSchedule(node, directory, every, Integer.parseInt(keep), System::nanoTime));
     }
 
     /** Returns when the last good backup was made; 1970 if there is none. */
@@ -82,36 +97,31 @@ final class BackupSchedule {
         return last;
     }
 
+    /** Returns why the latest attempt has failed, or that it does not end. */
+    Optional<String> failure() {
+        boolean hangs =
+                writingSinceNanos.stream().anyMatch(nanos -> since(nanos).compareTo(every) > 0);
+        return hangs ? Optional.of("a backup into " + directory + " takes longer than --backup-every") : failure;
+    }
+
     /** Makes backups until the process ends. */
     void start(RaftNode source) {
-        continueFor(source.served().report().cluster(), Instant.now());
         Thread thread = new Thread(() -> run(source), "raft-backups-" + node);
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Goes on with the backups of this node that are there. One of the future was made while the clock was wrong. */
-    void continueFor(String cluster, Instant now) {
-        // The name may be an address.
-        prefix = node.replaceAll("[^\\w.-]+", "_") + "-" + cluster.substring(0, CLUSTER_DIGITS) + "-";
-        try {
-            last = files().stream()
-                    .flatMap(file -> time(file).stream())
-                    .filter(time -> !time.isAfter(now))
-                    .findFirst()
-                    .orElse(Instant.EPOCH);
-        } catch (IOException | UncheckedIOException notYet) {
-            logger.warn("{} [SNAPSHOT] cannot read the backups in {}: {}", node, directory, notYet.toString());
-        }
-    }
-
     private void run(RaftNode source) {
+        BackupDirectory files = files(source.served().report().cluster());
         try {
             while (!source.stopped().isDone()) {
-                boolean hasOthers = source.status().configuration().voters().size() > 1;
-                boolean isGood =
-                        !isDue(Instant.now(), hasOthers && source.status().isLeader())
-                                || make(source::backup, Instant.now());
+                Status status = source.status();
+                follow(files, status.logId(), Instant.now());
+                boolean isLeader =
+                        status.isLeader() && status.configuration().voters().size() > 1;
+                boolean isGood = !source.served().obstacle().isEmpty()
+                        || !isDue(isLeader, () -> isEmpty(source))
+                        || make(files, source::backup, Instant.now());
                 Thread.sleep((isGood ? PAUSE : PAUSE_AFTER_FAILURE).toMillis());
             }
         } catch (InterruptedException ending) {
@@ -119,62 +129,94 @@ final class BackupSchedule {
         }
     }
 
-    /** A leader has more to do than the others, so it waits for one more interval: it may follow again by then. */
-    boolean isDue(Instant now, boolean isLeader) {
-        return !now.isBefore(last.plus(isLeader ? every.multipliedBy(2) : every));
+    BackupDirectory files(String cluster) {
+        return new BackupDirectory(directory, node, cluster);
     }
 
-    /** Returns whether it has written and checked a backup. */
-    boolean make(Writing writing, Instant now) {
-        Path file = directory.resolve(prefix + TIME.format(now) + ENDING);
+    private static boolean isEmpty(RaftNode source) {
+        return source.served()
+                .report()
+                .machine()
+                .flatMap(MachineReport::size)
+                .filter(size -> size.keys() == 0)
+                .isPresent();
+    }
+
+    /**
+     * Resumes after the last backup of a log, unless it follows that log already. Only here does the date count, because
+     * no monotonic clock outlives a restart. Dates in the future are wrong, so a date delays a backup by one interval at most.
+     */
+    void follow(BackupDirectory files, long log, Instant now) {
+        if (logId.equals(OptionalLong.of(log))) {
+            return;
+        }
+        logId = OptionalLong.of(log);
+        List<Item> items = List.of();
         try {
-            Files.createDirectories(directory);
-            long index = writing.write(file);
-            check(file);
-            last = now;
-            logger.info("{} [SNAPSHOT] made a backup index={} file={}", node, index, file);
-            for (Path old : files().stream().skip(keep).toList()) {
-                Files.deleteIfExists(old);
-            }
-            return true;
-        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
-            logger.warn("{} [SNAPSHOT] cannot make a backup in {}: {}", node, directory, failure.toString());
+            items = files.items();
+        } catch (IOException | UncheckedIOException notYet) {
+            logger.warn("{} [SNAPSHOT] cannot read the backups in {}: {}", node, directory, notYet.toString());
+        }
+        Optional<Instant> newest = items.stream()
+                .filter(item -> item.logId() == log && !item.time().isAfter(now))
+                .map(Item::time)
+                .max(Comparator.naturalOrder());
+        hasOnlyOtherLogs = !items.isEmpty() && items.stream().noneMatch(item -> item.logId() == log);
+        last = newest.orElse(last);
+        age = newest.map(time -> Duration.between(time, now)).orElse(NEVER);
+        agedNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * A leader has more to do than the others, so it waits for one more interval: it may follow again by then. An empty
+     * store beside the backups of another log probably waits for its restore, so it adds no newest backup for one interval.
+     */
+    boolean isDue(boolean isLeader, BooleanSupplier isEmpty) {
+        if (logId.orElse(0) == 0 && since(startNanos).compareTo(WAIT_FOR_LOG_ID) < 0) {
             return false;
+        }
+        if (hasOnlyOtherLogs && since(agedNanos).compareTo(every) < 0 && isEmpty.getAsBoolean()) {
+            return false;
+        }
+        return age.plus(since(agedNanos)).compareTo(isLeader ? every.multipliedBy(2) : every) >= 0;
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(nanoTime.getAsLong() - nanos);
+    }
+
+    /** Returns whether it has written and checked a backup; {@code now} only names it. */
+    boolean make(BackupDirectory files, Writing writing, Instant now) {
+        long beginNanos = nanoTime.getAsLong();
+        writingSinceNanos = OptionalLong.of(beginNanos);
+        try {
+            Path file = files.next(now);
+            long index = writing.write(file);
+            Backup.Header header = check(file);
+            last = now;
+            age = Duration.ZERO;
+            agedNanos = beginNanos;
+            hasOnlyOtherLogs = false;
+            logger.info("{} [SNAPSHOT] made a backup index={} file={}", node, index, file);
+            files.prune(file, header.logId(), keep);
+            failure = Optional.empty();
+            return true;
+        } catch (IOException | RuntimeException | OutOfMemoryError cause) {
+            logger.warn("{} [SNAPSHOT] cannot make a backup in {}: {}", node, directory, cause.toString());
+            failure = Optional.of(cause + " in " + directory);
+            return false;
+        } finally {
+            writingSinceNanos = OptionalLong.empty();
         }
     }
 
     /** Reads the backup again, and deletes it if it is damaged. */
-    private static void check(Path file) throws IOException {
+    private static Backup.Header check(Path file) throws IOException {
         try {
-            Backup.verify(file);
+            return Backup.verify(file);
         } catch (IOException damaged) {
             Files.deleteIfExists(file);
             throw damaged;
-        }
-    }
-
-    /** Returns the backups of this node, newest first. */
-    private List<Path> files() throws IOException {
-        if (!Files.exists(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> all = Files.list(directory)) {
-            return all.filter(file -> time(file).isPresent())
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
-    }
-
-    private Optional<Instant> time(Path file) {
-        String name = file.getFileName().toString();
-        if (!name.startsWith(prefix) || !name.endsWith(ENDING)) {
-            return Optional.empty();
-        }
-        try {
-            String time = name.substring(prefix.length(), name.length() - ENDING.length());
-            return Optional.of(TIME.parse(time, Instant::from));
-        } catch (DateTimeParseException other) {
-            return Optional.empty();
         }
     }
 }

@@ -140,6 +140,7 @@ public final class NodeCommand {
         new ProgramReport(
                         settings.given(),
                         () -> backups.map(BackupSchedule::last),
+                        () -> backups.flatMap(BackupSchedule::failure),
                         LogSetup.apply(settings.get(Setting.LOG_LEVEL), settings.get(Setting.LOG_FORMAT)))
                 .publish();
         if (logWrites) {

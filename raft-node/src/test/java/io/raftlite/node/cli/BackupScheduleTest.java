@@ -20,24 +20,56 @@ class BackupScheduleTest {
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
     private static final Duration HOUR = Duration.ofHours(1);
 
+    private static final String CLUSTER = "73acf295d070";
+    private static final long LOG = 41;
+
     @TempDir
     Path directory;
 
-    private BackupSchedule schedule(String node) {
-        return schedule(node, "73acf295d070");
-    }
+    private long nanos;
 
-    private BackupSchedule schedule(String node, String cluster) {
-        BackupSchedule schedule = new BackupSchedule(node, directory, HOUR, 2);
-        schedule.continueFor(cluster, NOON.plus(HOUR.multipliedBy(3)));
-        return schedule;
-    }
+    /** A node with a schedule that keeps two backups, one per hour. */
+    private final class Node {
+        private final BackupSchedule schedule;
+        private final BackupDirectory files;
+        private final long log;
 
-    private static long write(Path file) throws IOException {
-        try (OutputStream out = Files.newOutputStream(file)) {
-            new Backup("raft", "c", content -> content.write(1)).writeTo(out);
+        Node(String name, String cluster, long log, Path in, Instant now) {
+            this.schedule = new BackupSchedule(name, in, HOUR, 2, () -> nanos);
+            this.files = schedule.files(cluster);
+            this.log = log;
+            schedule.follow(files, log, now);
         }
-        return 7;
+
+        boolean make(long index, Instant now) {
+            return schedule.make(files, file -> write(file, log, index), now);
+        }
+
+        boolean isDue() {
+            return schedule.isDue(false, () -> false);
+        }
+    }
+
+    private Node node(String name, long log, Instant now) {
+        return new Node(name, CLUSTER, log, directory, now);
+    }
+
+    private static Instant hour(int afterNoon) {
+        return NOON.plus(HOUR.multipliedBy(afterNoon));
+    }
+
+    private static long write(Path file, long log, long index) throws IOException {
+        try (OutputStream out = Files.newOutputStream(file)) {
+            new Backup("raft", Backup.origin(CLUSTER, log, NOON, index), content -> content.write(1)).writeTo(out);
+        }
+        return index;
+    }
+
+    private List<Long> indexes() throws IOException {
+        return node("A", LOG, NOON).files.items().stream()
+                .map(BackupDirectory.Item::index)
+                .sorted()
+                .toList();
     }
 
     private List<String> files() throws IOException {
@@ -49,16 +81,19 @@ class BackupScheduleTest {
     @Test
     void the_newest_backups_of_a_node_are_kept_and_other_files_too() throws IOException {
         Files.writeString(directory.resolve("A-notes.raft"), "mine");
-        BackupSchedule schedule = schedule("A");
-        schedule("B").make(BackupScheduleTest::write, NOON);
+        Files.writeString(directory.resolve("A-73acf295-20200101T000000Z.raft"), "unreadable");
+        node("B", LOG, NOON).make(7, NOON);
+        new Node("A", "0f0f0f0f0f0f", LOG, directory, NOON).make(7, NOON);
+        Node node = node("A", LOG, NOON);
 
         for (int hour = 0; hour < 3; hour++) {
-            assertThat(schedule.make(BackupScheduleTest::write, NOON.plus(HOUR.multipliedBy(hour))))
-                    .isTrue();
+            assertThat(node.make(7, hour(hour))).isTrue();
         }
 
         assertThat(files())
                 .containsExactly(
+                        "A-0f0f0f0f-20260301T120000Z.raft",
+                        "A-73acf295-20200101T000000Z.raft",
                         "A-73acf295-20260301T130000Z.raft",
                         "A-73acf295-20260301T140000Z.raft",
                         "A-notes.raft",
@@ -66,68 +101,146 @@ class BackupScheduleTest {
     }
 
     @Test
-    void a_damaged_backup_is_deleted_and_does_not_count() throws IOException {
-        BackupSchedule schedule = schedule("A");
-        schedule.make(BackupScheduleTest::write, NOON);
+    void backups_of_another_log_or_of_an_unknown_one_are_never_pruned() throws IOException {
+        Node unknown = node("A", 0, NOON);
+        Node founded = node("A", LOG + 1, NOON);
+        node("A", LOG, NOON).make(1, NOON);
 
-        boolean isGood = schedule.make(
+        for (int i = 1; i <= 3; i++) {
+            unknown.make(1 + i, hour(i));
+            founded.make(10 + i, hour(10 + i));
+        }
+
+        assertThat(indexes()).containsExactly(1L, 2L, 3L, 4L, 12L, 13L);
+    }
+
+    @Test
+    void backups_are_pruned_by_index_whatever_their_dates() throws IOException {
+        Node node = node("A", LOG, NOON);
+        node.make(1, hour(1_000));
+        node.make(2, hour(1_001));
+
+        node.make(3, hour(1));
+        node.make(4, hour(0));
+
+        assertThat(indexes()).containsExactly(3L, 4L);
+    }
+
+    @Test
+    void the_backup_just_made_is_kept_even_if_others_have_higher_indexes() throws IOException {
+        Node node = node("A", LOG, NOON);
+        node.make(8, hour(0));
+        node.make(9, hour(1));
+
+        node.make(3, hour(2));
+
+        assertThat(indexes()).containsExactly(3L, 8L, 9L);
+    }
+
+    @Test
+    void a_damaged_backup_is_deleted_and_reported_until_the_next_good_one() throws IOException {
+        Node node = node("A", LOG, NOON);
+        node.make(7, NOON);
+
+        boolean isGood = node.schedule.make(
+                node.files,
                 file -> {
-                    write(file);
+                    write(file, LOG, 8);
                     byte[] bytes = Files.readAllBytes(file);
                     bytes[bytes.length - 1]++;
                     Files.write(file, bytes);
-                    return 7;
+                    return 8;
                 },
-                NOON.plus(HOUR));
+                hour(1));
 
         assertThat(isGood).isFalse();
-        assertThat(schedule.last()).isEqualTo(NOON);
+        assertThat(node.schedule.last()).isEqualTo(NOON);
+        assertThat(node.schedule.failure().orElseThrow()).contains("checksum", directory.toString());
         assertThat(files()).containsExactly("A-73acf295-20260301T120000Z.raft");
+        node.make(9, hour(2));
+        assertThat(node.schedule.failure()).isEmpty();
     }
 
     @Test
-    void a_restarted_node_goes_on_and_a_leader_waits_longer() throws IOException {
-        assertThat(schedule("A").isDue(NOON, true)).isTrue();
-        schedule("A").make(BackupScheduleTest::write, NOON);
+    void a_backup_that_hangs_is_reported() {
+        Node node = node("A", LOG, NOON);
 
-        BackupSchedule restarted = schedule("A");
+        boolean isGood = node.schedule.make(
+                node.files,
+                file -> {
+                    nanos += HOUR.toNanos() + 1;
+                    assertThat(node.schedule.failure().orElseThrow()).contains("takes longer");
+                    return write(file, LOG, 7);
+                },
+                NOON);
 
-        assertThat(restarted.isDue(NOON.plusSeconds(3_599), false)).isFalse();
-        assertThat(restarted.isDue(NOON.plus(HOUR), false)).isTrue();
-        assertThat(restarted.isDue(NOON.plus(HOUR), true)).isFalse();
-        assertThat(restarted.isDue(NOON.plus(HOUR.multipliedBy(2)), true)).isTrue();
+        assertThat(isGood).isTrue();
     }
 
     @Test
-    void clusters_that_share_a_directory_keep_their_backups() throws IOException {
-        schedule("A", "0f0f0f0f0f0f").make(BackupScheduleTest::write, NOON);
-        BackupSchedule schedule = schedule("A");
+    void a_restarted_node_goes_on_and_a_leader_waits_longer() {
+        assertThat(node("A", LOG, NOON).schedule.isDue(true, () -> true)).isTrue();
+        node("A", LOG, NOON).make(7, NOON);
 
-        for (int hour = 0; hour < 3; hour++) {
-            schedule.make(BackupScheduleTest::write, NOON.plus(HOUR.multipliedBy(hour)));
-        }
+        Node restarted = node("A", LOG, NOON.plusSeconds(3_599));
 
-        assertThat(files()).hasSize(3).contains("A-0f0f0f0f-20260301T120000Z.raft");
+        assertThat(restarted.isDue()).isFalse();
+        nanos += Duration.ofSeconds(1).toNanos();
+        assertThat(restarted.isDue()).isTrue();
+        assertThat(restarted.schedule.isDue(true, () -> false)).isFalse();
+        nanos += HOUR.toNanos();
+        assertThat(restarted.schedule.isDue(true, () -> false)).isTrue();
+    }
+
+    @Test
+    void a_backup_with_a_date_in_the_future_does_not_hold_up_the_next() {
+        Node node = node("A", LOG, NOON);
+        node.make(7, hour(1_000));
+
+        assertThat(node("A", LOG, NOON).isDue()).isTrue();
+        assertThat(node.isDue()).isFalse();
+        nanos += HOUR.toNanos();
+        assertThat(node.isDue()).isTrue();
+    }
+
+    @Test
+    void an_empty_store_beside_the_backups_of_another_log_waits_for_keys_or_for_one_interval() {
+        node("A", LOG, NOON).make(7, NOON);
+
+        Node founded = node("A", LOG + 1, NOON);
+
+        assertThat(founded.schedule.isDue(false, () -> true)).isFalse();
+        assertThat(founded.schedule.isDue(false, () -> false)).isTrue();
+        nanos += HOUR.toNanos();
+        assertThat(founded.schedule.isDue(false, () -> true)).isTrue();
+    }
+
+    @Test
+    void a_log_without_an_identity_is_backed_up_after_a_short_wait_for_one() {
+        Node node = node("A", 0, NOON);
+
+        assertThat(node.isDue()).isFalse();
+        nanos += Duration.ofMinutes(1).toNanos();
+        assertThat(node.isDue()).isTrue();
     }
 
     @Test
     void a_directory_that_comes_later_is_used_then() throws IOException {
-        Files.writeString(directory.resolve("late"), "in the way");
-        BackupSchedule schedule = new BackupSchedule("A", directory.resolve("late"), HOUR, 2);
-        schedule.continueFor("73acf295d070", NOON);
-        assertThat(schedule.make(BackupScheduleTest::write, NOON)).isFalse();
+        Path late = Files.writeString(directory.resolve("late"), "in the way");
+        Node node = new Node("A", CLUSTER, LOG, late, NOON);
+        assertThat(node.make(7, NOON)).isFalse();
 
-        Files.delete(directory.resolve("late"));
+        Files.delete(late);
 
-        assertThat(schedule.make(BackupScheduleTest::write, NOON)).isTrue();
-        assertThat(schedule.last()).isEqualTo(NOON);
+        assertThat(node.make(7, NOON)).isTrue();
+        assertThat(node.schedule.last()).isEqualTo(NOON);
     }
 
+    /** The client of release 1.1 finds the index only at the end of the origin. */
     @Test
-    void a_backup_of_the_future_does_not_hold_up_the_next() throws IOException {
-        schedule("A").make(BackupScheduleTest::write, NOON.plus(HOUR.multipliedBy(24)));
-
-        assertThat(schedule("A").isDue(NOON, false)).isTrue();
+    void the_origin_ends_with_the_index() {
+        assertThat(Backup.origin("c", LOG, NOON.plusMillis(5), 7))
+                .isEqualTo("c log=41 time=2026-03-01T12:00:00Z index=7");
     }
 
     @Test
@@ -141,10 +254,9 @@ class BackupScheduleTest {
 
     @Test
     void a_node_whose_id_is_its_address_goes_on_after_a_restart() throws IOException {
-        assertThat(schedule("http://localhost:5000").make(BackupScheduleTest::write, NOON))
-                .isTrue();
+        assertThat(node("http://localhost:5000", LOG, NOON).make(7, NOON)).isTrue();
 
-        assertThat(schedule("http://localhost:5000").last()).isEqualTo(NOON);
+        assertThat(node("http://localhost:5000", LOG, NOON).schedule.last()).isEqualTo(NOON);
         assertThat(files()).containsExactly("http_localhost_5000-73acf295-20260301T120000Z.raft");
     }
 }
