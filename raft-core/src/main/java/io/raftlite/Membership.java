@@ -1,5 +1,7 @@
 package io.raftlite;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -17,8 +19,12 @@ import java.util.function.Function;
  * </pre>
  */
 final class Membership {
+    /** How long a voter is silent before it is taken for dead; longer than a usual restart. */
+    private static final long DEAD_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final Server server;
     private final long noOpIndex;
+    private final long sinceNanos;
     private final long bindAtNanos;
     private final Function<NodeId, PeerState> peers;
 
@@ -26,6 +32,7 @@ final class Membership {
     Membership(Server server, long noOpIndex, long sinceNanos, Function<NodeId, PeerState> peers) {
         this.server = server;
         this.noOpIndex = noOpIndex;
+        this.sinceNanos = sinceNanos;
         this.bindAtNanos = sinceNanos + server.config().electionTimeout().toNanos();
         this.peers = peers;
     }
@@ -150,18 +157,40 @@ final class Membership {
      * Makes voters of the joining members that have caught up and are reachable; an unreachable one could block the
      * cluster. This also records the incarnation of a member without one: that of the disk that has caught up.
      *
-     * <p>While a voter is silent, they wait: it may be dead, and another vote beside its own would raise the majority. So
-     * of {A B C D} with B dead, one more failure would stop the cluster, but not of {A C D}.
+     * <p>While a voter is silent, no vote is added: that would raise the quorum. So of {A B C D} with B dead, one more
+     * failure would stop the cluster, but not of {A C D}. A joining member takes the vote of a dead voter instead, which
+     * becomes a joining member itself, and votes again when it is back. This is a joint change like any other, so it is
+     * safe even if that voter lives. Clients of release 1.0 need it: they remove a member only after its successor votes.
      */
     private Configuration promoted(Configuration current) {
         Configuration next = current;
         for (Member member : current.members()) {
-            if (member.kind() == Member.Kind.JOINING
-                    && current.voters().stream().allMatch(this::isLive)) {
+            if (member.kind() != Member.Kind.JOINING || !canVote(member.id())) {
+                continue;
+            }
+            Optional<Member> dead =
+                    next.members().stream().filter(this::isDeadVoter).findFirst();
+            if (dead.isPresent()) {
+                server.narrator()
+                        .warn(
+                                Narrator.Tag.MEMBER,
+                                "gives the vote of {} to {}, because it does not respond: start it, or remove it",
+                                dead.get().id(),
+                                member.id());
+                next = next.with(promoted(member)).with(dead.get().as(Member.Kind.JOINING));
+            } else if (current.voters().stream().allMatch(this::isLive)) {
                 next = next.with(promoted(member));
             }
         }
         return next;
+    }
+
+    /** A voter that has never responded to this leader may have responded to the previous one until the election. */
+    private boolean isDeadVoter(Member member) {
+        long now = server.now();
+        return member.kind() == Member.Kind.VOTER
+                && !isLive(member.id())
+                && Math.min(peers.apply(member.id()).silenceNanos(now), now - sinceNanos) >= DEAD_NANOS;
     }
 
     private Member promoted(Member member) {

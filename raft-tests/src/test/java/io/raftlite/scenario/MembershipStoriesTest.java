@@ -11,6 +11,7 @@ import static io.raftlite.scenario.Story.failure;
 import static io.raftlite.scenario.Story.ids;
 import static io.raftlite.scenario.Story.isolate;
 import static io.raftlite.scenario.Story.millis;
+import static io.raftlite.scenario.Story.number;
 import static io.raftlite.scenario.Story.remove;
 import static io.raftlite.scenario.Story.write;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,6 +76,74 @@ class MembershipStoriesTest {
         change(cluster, remove("B"));
 
         awaitVoters(cluster, "A", "C", "D");
+    }
+
+    /** Clients of release 1.0 remove the old member only after the new one votes. */
+    @Test
+    void a_server_that_is_added_takes_the_vote_of_a_dead_one_and_the_cluster_survives_another_failure() {
+        Simulation cluster = withVoteOfBPassedToD();
+
+        cluster.server("A").crash();
+
+        assertThat(number(write(cluster, "add x 1"))).isEqualTo(2);
+    }
+
+    @Test
+    void a_server_whose_vote_was_taken_votes_again_when_it_is_back() {
+        Simulation cluster = withVoteOfBPassedToD();
+
+        cluster.server("B").start();
+
+        awaitVoters(cluster, "A", "B", "C", "D");
+        cluster.awaitCalm();
+    }
+
+    /** B does not know that it has lost its vote, and C has missed the last write. */
+    @Test
+    void a_server_whose_vote_was_taken_forms_no_majority_with_another_one() {
+        Simulation cluster = withVoteOfBPassedToD();
+        cluster.awaitUntil(
+                "C knows the voters",
+                () -> !cluster.server("C").status().configuration().isJoint());
+        cluster.network().partition(ids("B", "C"), ids("A", "D"));
+        write(cluster, "set x 2");
+
+        cluster.server("B").start();
+        cluster.run(millis(5_000));
+
+        assertThat(cluster.server("B").isLeader() || cluster.server("C").isLeader())
+                .isFalse();
+        cluster.awaitCalm();
+    }
+
+    private static Simulation withVoteOfBPassedToD() {
+        Simulation cluster = registers(3).start();
+        elect(cluster, "A");
+        awaitBound(cluster);
+        cluster.server("B").crash();
+        cluster.run(millis(1_000));
+        write(cluster, "set x 1");
+        cluster.add("D");
+        change(cluster, add("D"));
+        awaitVoters(cluster, "A", "C", "D");
+        return cluster;
+    }
+
+    @Test
+    void each_server_that_is_added_takes_the_vote_of_another_dead_one() {
+        Simulation cluster = registers(5).start();
+        elect(cluster, "A");
+        awaitBound(cluster);
+        cluster.server("B").crash();
+        cluster.server("C").crash();
+        cluster.run(millis(1_000));
+
+        cluster.add("F");
+        change(cluster, add("F"));
+        awaitVoters(cluster, "A", "C", "D", "E", "F");
+        cluster.add("G");
+        change(cluster, add("G"));
+        awaitVoters(cluster, "A", "D", "E", "F", "G");
     }
 
     /** With its vote, a cluster of one would stop forever: the new server halts whenever it starts. */
