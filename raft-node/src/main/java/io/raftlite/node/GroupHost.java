@@ -54,9 +54,11 @@ record GroupHost(
                 task -> new NodeThread(task, "raft-loop-" + name));
         // Later there may be no room for them.
         loops.prestartAllCoreThreads();
+        Links links = new Links(name, config.electionTimeout(), security.calls());
+        config.members().keySet().forEach(links::addNode);
         return new GroupHost(
                 security,
-                new Links(name, config.electionTimeout(), security.calls()),
+                links,
                 disk,
                 loops,
                 new SharedThreads(task -> new NodeThread(task, "raft-work-" + name)),

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.gson.JsonParser;
+import io.raftlite.ConfigurationChange;
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
 import io.raftlite.http.Security;
@@ -31,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -180,6 +182,39 @@ class TlsNodeTest {
                             + " address https://" + B + ":" + CLOSED);
             assertThat(speakAs("B", node, certificate("A", B).build()))
                     .isEqualTo("403 the sender's certificate (CN=A) is that of member A, not of B");
+        }
+    }
+
+    /** B, C and D run on one host, and only their ids distinguish their certificates. */
+    @Test
+    void the_certificate_of_a_node_does_not_speak_for_a_member_of_a_group_that_it_is_not_in() throws Exception {
+        Map<String, URI> nodes = Map.of(
+                "A", URI.create("https://localhost:" + port),
+                "B", URI.create("https://" + B + ":" + CLOSED),
+                "C", URI.create("https://" + B + ":" + (CLOSED + 1)));
+        TlsConfig files = config(false, false).build().tuning().tls().orElseThrow();
+        try (RaftGroups node = RaftGroups.start(NodeConfig.builder("tls", "A", nodes)
+                .tls(files)
+                .listen("127.0.0.1", port)
+                .inMemory()
+                .build())) {
+            RaftNode group = node.group("orders", Set.of("A", "B"), new Sum());
+            RaftNode other = node.group("stock", Set.of("A"), new Sum());
+            other.ready().join();
+            other.change(ConfigurationChange.of(new ConfigurationChange.Add(
+                            NodeId.of("D"), "https://" + B + ":" + (CLOSED + 2) + "/groups/stock", false)))
+                    .join();
+            Request.Builder message =
+                    request("https", "/groups/orders/pre_vote").post(RequestBody.create(new byte[0], null));
+
+            for (String id : List.of("C", "D")) {
+                assertThat(speakAs("B", "", group, message, certificate(id, B).build()))
+                        .isEqualTo("403 the sender's certificate (CN=" + id + ") is that of node " + id + ", not of B");
+            }
+            for (String name : List.of("B", "host")) {
+                assertThat(speakAs("B", "", group, message, certificate(name, B).build()))
+                        .startsWith("400");
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.undertow.server.ServerConnection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,16 +30,22 @@ final class Admission {
     /**
      * Creates the check.
      *
+     * @param isNode returns whether a name is the id of a node that this port knows, in whichever group
      * @param isForMembers whether only members get an answer. Protocol messages may come from a leader that this node does
      *     not know yet, but only the leader serves calls and snapshots, and it knows all members.
      */
-    Admission(Introduction self, Security security, Supplier<Map<NodeId, Peer>> peers, boolean isForMembers) {
+    Admission(
+            Introduction self,
+            Security security,
+            Supplier<Map<NodeId, Peer>> peers,
+            Predicate<String> isNode,
+            boolean isForMembers) {
         this.self = self;
         this.identity = self.identity();
         this.security = security;
         this.peers = peers;
         this.names = new NameRegistry(identity, peers);
-        this.certificates = new MemberCertificates(identity, security, peers);
+        this.certificates = new MemberCertificates(identity, security, peers, isNode);
         // Without encryption, nobody proves who he is.
         this.isForMembers = isForMembers && security.encryption() == Security.Encryption.REQUIRED;
     }

@@ -214,6 +214,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     private Peer newPeer(NodeId id, Peering peering) {
+        if (links != null) {
+            links.addNode(id);
+        }
         Peer peer = new Peer(id, peering, shared, events -> lanes(id, peering, events));
         tell(peer);
         return peer;
@@ -285,7 +288,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     private Admission admission(boolean isForMembers) {
-        return new Admission(self, security, this::members, isForMembers);
+        return new Admission(self, security, this::members, id -> links != null && links.isNode(id), isForMembers);
     }
 
     @Override

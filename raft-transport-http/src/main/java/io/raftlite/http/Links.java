@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.NodeId;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.StatusCodes;
@@ -32,12 +33,16 @@ public final class Links implements AutoCloseable {
     /** The maximum number of links on which no group has accepted anything. Members may come before the groups start. */
     static final int MAX_STRANGERS = 256;
 
+    /** The maximum number of ids that are remembered; far more than a node ever has peers. */
+    private static final int MAX_NODES = 10_000;
+
     private final Security security;
     private final Resources resources;
     private final Map<URI, NodeLinks> outgoing = new HashMap<>();
     private final Set<InboundLink> incoming = ConcurrentHashMap.newKeySet();
     private final Set<HttpTransport> transports = ConcurrentHashMap.newKeySet();
     private final Map<String, StreamHandler> groups = new ConcurrentHashMap<>();
+    private final Set<String> nodes = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     /**
@@ -51,6 +56,20 @@ public final class Links implements AutoCloseable {
         this.security = security;
         this.resources = Resources.of("raft-http-" + name, electionTimeout, Wire.STREAM, security);
         resources.timer().every(resources.timeouts().sweep(), this::sweepAll);
+    }
+
+    /**
+     * Records the id of a node, so that no group accepts a certificate for this id as that of another member. The members
+     * of all groups are recorded without this call.
+     */
+    public void addNode(NodeId id) {
+        if (nodes.size() < MAX_NODES) {
+            nodes.add(id.value());
+        }
+    }
+
+    boolean isNode(String id) {
+        return nodes.contains(id);
     }
 
     /** Returns the handler for {@link #PATHS}. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.naming.InvalidNameException;
@@ -30,6 +31,8 @@ import javax.net.ssl.SSLSession;
  *
  * <p>A node that is no member yet, as far as this one knows, may lead the cluster already. It chooses its id itself, so
  * only a certificate for its host is accepted.
+ *
+ * <p>On a port with several groups, a certificate for the id of any known node is that node's, also in a group without it.
  */
 final class MemberCertificates {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
@@ -44,11 +47,15 @@ final class MemberCertificates {
     private final Identity identity;
     private final Security security;
     private final Supplier<Map<NodeId, Peer>> peers;
+    private final Predicate<String> isNode;
 
-    MemberCertificates(Identity identity, Security security, Supplier<Map<NodeId, Peer>> peers) {
+    /** @param isNode returns whether a name is the id of a node that this port knows, in whichever group */
+    MemberCertificates(
+            Identity identity, Security security, Supplier<Map<NodeId, Peer>> peers, Predicate<String> isNode) {
         this.identity = identity;
         this.security = security;
         this.peers = peers;
+        this.isNode = isNode;
     }
 
     /** A check of the certificate in a session. */
@@ -124,6 +131,15 @@ final class MemberCertificates {
         List<URI> addresses = member == null
                 ? headers.address().filter(Peering::isSupported).stream().toList()
                 : member.assigned();
+        // An id may be a host name, which the certificates of all nodes on that host have.
+        Optional<String> node = names.stream()
+                .filter(isNode)
+                .filter(name -> addresses.stream().noneMatch(url -> host(url).equalsIgnoreCase(name)))
+                .sorted()
+                .findFirst();
+        if (node.isPresent() && !names.contains(from.value())) {
+            return Optional.of(subject + " is that of node " + node.get() + ", not of " + from);
+        }
         boolean isThere = addresses.stream().anyMatch(url -> HOSTS.verify(host(url), session));
         return isThere
                 ? Optional.empty()
