@@ -125,6 +125,11 @@ final class EventLoop implements Inbox, Executor {
         execute(() -> replica().disconnected(peer));
     }
 
+    @Override
+    public void unreachable(NodeId peer) {
+        execute(() -> replica().unreachable(peer));
+    }
+
     /** Adds a task; it is never refused. */
     @Override
     public void execute(Runnable fact) {

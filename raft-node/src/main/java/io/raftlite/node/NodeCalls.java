@@ -136,6 +136,9 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
         if (call instanceof Call.Register register && register.isOfClient()) {
             return open(register);
         }
+        if (call instanceof Call.Transfer transfer && node.status().isLeader()) {
+            return transfer(transfer);
+        }
         try {
             // Changes from other nodes may not have been checked.
             return call instanceof Call.Change change
@@ -191,6 +194,18 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
         return early.isEmpty()
                 || ((replica.hasOwnedKeys() || replica.isFounder())
                         && node.transport().silent().containsAll(early));
+    }
+
+    /** A leader that was replaced because it accepts no connections can still ask for its share of the groups. */
+    private CompletableFuture<Applied> transfer(Call.Transfer transfer) {
+        return node.transport()
+                .acceptsConnections(transfer.target())
+                .thenCompose(accepts -> accepts
+                        ? node.engine().call(transfer::ask)
+                        : CompletableFuture.failedFuture(new RaftException.Rejected(
+                                RaftException.Rejected.Reason.CONFLICT,
+                                node.name(transfer.target())
+                                        + " accepts no connections: start it, or check its port and firewall")));
     }
 
     private CompletableFuture<Applied> change(ConfigurationChange change) {

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class HttpTransport implements Transport, AutoCloseable {
     private final Identity identity;
     private final Introduction self;
-    private final Mailbox mailbox = new Mailbox();
+    private final Mailbox mailbox;
+    private final LeaderMonitor leader;
     private final FoundingGate gate;
     private final Router router = new Router();
     private final Object membership = new Object();
@@ -111,14 +112,16 @@ public final class HttpTransport implements Transport, AutoCloseable {
         this.resources = resources;
         this.links = links;
         this.group = group;
+        this.leader = new LeaderMonitor(resources, id -> isClosed ? Optional.empty() : address(id), this::unreachable);
+        this.mailbox = new Mailbox(leader::received);
         Map<NodeId, Peering> members = new TreeMap<>();
         peers.forEach((id, url) -> members.put(id, Peering.at(url)));
         this.guests = new Inbound(resources.timeouts());
         this.common = new Lanes.Common(self, resources);
         NameRegistry names = new NameRegistry(identity, this::members);
         this.gate = new FoundingGate(identity.name(), mailbox, this::members);
-        this.shared =
-                new Peer.Shared(self, names, gate, resources.timer(), resources.timeouts(), guests, copied::complete);
+        this.shared = new Peer.Shared(
+                self, names, gate, resources.timer(), resources.timeouts(), guests, copied::complete, leader::failed);
         members(members);
         if (links == null) {
             resources.timer().every(resources.timeouts().sweep(), this::sweep);
@@ -206,6 +209,14 @@ public final class HttpTransport implements Transport, AutoCloseable {
     /** Returns where a member was reached last, or where it should be; empty for this node itself. */
     public Optional<URI> address(NodeId id) {
         return peer(id).map(Peer::address);
+    }
+
+    /**
+     * Completes with false if a member has accepted no connections when it last led, and still accepts none. It should not
+     * lead again, because its followers could not forward commands.
+     */
+    public CompletableFuture<Boolean> acceptsConnections(NodeId id) {
+        return address(id).map(resources.probes()::hasRecovered).orElse(CompletableFuture.completedFuture(true));
     }
 
     /** Completes with the reason when a peer refuses this node as a copy of a member; after that, nothing is sent. */
@@ -341,6 +352,15 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     Security security() {
         return security;
+    }
+
+    /** Records that a call to a peer has failed. */
+    void failed(NodeId peer) {
+        leader.failed(peer);
+    }
+
+    private void unreachable(NodeId peer) {
+        mailbox.unreachable(peer);
     }
 
     boolean isClosed() {

@@ -6,7 +6,7 @@ import io.raftlite.NodeId;
 /**
  * Receives messages from the network; an event loop implements it with a queue.
  *
- * <p>Both methods are called from several network threads at a time, and must neither block nor throw.
+ * <p>Its methods are called from several network threads at a time, and must neither block nor throw.
  */
 public interface Inbox {
     /**
@@ -20,4 +20,10 @@ public interface Inbox {
      * The peer may still be alive.
      */
     void disconnected(NodeId peer);
+
+    /**
+     * Called twice in each election timeout while the leader {@code peer} accepts no new connections; pass it to {@link
+     * io.raftlite.Raft#unreachable}. Without that, such a leader stays in office as long as its heartbeats arrive.
+     */
+    default void unreachable(NodeId peer) {}
 }

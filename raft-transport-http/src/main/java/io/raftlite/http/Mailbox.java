@@ -2,11 +2,18 @@ package io.raftlite.http;
 
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards to the inbox, which is created after the transport. Until then messages are dropped. */
 final class Mailbox implements Inbox {
+    private final Consumer<Message> observer;
     private volatile @Nullable Inbox inbox;
+
+    /** @param observer sees each message before the inbox */
+    Mailbox(Consumer<Message> observer) {
+        this.observer = observer;
+    }
 
     void open(Inbox to) {
         if (inbox != null) {
@@ -19,6 +26,7 @@ final class Mailbox implements Inbox {
     public void receive(Message message) {
         Inbox to = inbox;
         if (to != null) {
+            observer.accept(message);
             to.receive(message);
         }
     }
@@ -28,6 +36,14 @@ final class Mailbox implements Inbox {
         Inbox to = inbox;
         if (to != null) {
             to.disconnected(peer);
+        }
+    }
+
+    @Override
+    public void unreachable(NodeId peer) {
+        Inbox to = inbox;
+        if (to != null) {
+            to.unreachable(peer);
         }
     }
 }

@@ -32,6 +32,7 @@ final class Peer {
     private final Whereabouts whereabouts;
     private final Doubles doubles = new Doubles();
     private final Consumer<String> copied;
+    private final Consumer<NodeId> failed;
     private final Inbound guests;
     private volatile Peering peering;
     private volatile FoundingGate.PeerLog log = FoundingGate.PeerLog.UNKNOWN;
@@ -44,6 +45,7 @@ final class Peer {
      * @param names which node uses which name
      * @param guests the open requests of senders that are not peers, or no longer
      * @param copied receives the reason if a peer refuses this node as a copy of a member
+     * @param failed receives the peer to which a request has failed
      */
     record Shared(
             Introduction self,
@@ -52,7 +54,8 @@ final class Peer {
             Timer timer,
             Timeouts timeouts,
             Inbound guests,
-            Consumer<String> copied) {}
+            Consumer<String> copied,
+            Consumer<NodeId> failed) {}
 
     Peer(NodeId id, Peering peering, Shared shared, Function<Lanes.Events, Lanes> lanes) {
         this.id = id;
@@ -63,6 +66,7 @@ final class Peer {
         this.peering = peering;
         this.guests = shared.guests();
         this.copied = shared.copied();
+        this.failed = shared.failed();
         this.whereabouts = new Whereabouts(peering.address(), System.nanoTime());
         this.contact = new PeerHealth(self.identity().name(), id, peering.address());
         this.inbound = new Inbound(shared.timeouts());
@@ -330,6 +334,7 @@ final class Peer {
             if (refusal.code().equals(Refusal.COPIED)) {
                 copied.accept(refusal.sentence());
             } else if (refusal.isFromAnother()) {
+                failed.accept(id);
                 missed(startedNanos, false);
             }
         }
@@ -349,6 +354,7 @@ final class Peer {
                 inbox.disconnected(id);
             }
             missed(startedNanos, failure == Failure.TIMEOUT);
+            failed.accept(id);
         }
     }
 

@@ -84,7 +84,12 @@ public final class PeerCalls implements AutoCloseable {
         CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
         Call started = client.newCall(request);
         underWay.begin(to, started);
-        var unused = answer.whenComplete((told, failure) -> underWay.end(to, started));
+        var unused = answer.whenComplete((told, failure) -> {
+            underWay.end(to, started);
+            if (failure != null) {
+                transport.failed(to);
+            }
+        });
         started.enqueue(new Callback() {
             @Override
             public void onFailure(Call call, IOException failure) {

@@ -11,7 +11,7 @@ import okhttp3.OkHttpClient;
  *
  * @param threads there is one for each call in flight; the lanes limit those
  */
-record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Timeouts timeouts)
+record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Timeouts timeouts, PortProbes probes)
         implements AutoCloseable {
     private static final long CLOSE_SECONDS = 2;
 
@@ -27,7 +27,9 @@ record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Time
             // A connection on which the upgrade was refused is not reused.
             client.connectionPool(new ConnectionPool(0, 1, TimeUnit.HOURS));
         }
-        return new Resources(client.build(), PlainHttp.threads(name), new Timer(), timeouts);
+        ExecutorService threads = PlainHttp.threads(name);
+        return new Resources(
+                client.build(), threads, new Timer(), timeouts, new PortProbes(security, threads, timeouts));
     }
 
     /** Ends the threads; what they do should have been ended before. */
@@ -35,6 +37,7 @@ record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Time
     public void close() {
         timer.close();
         threads.shutdown();
+        probes.close();
         try {
             if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 threads.shutdownNow();

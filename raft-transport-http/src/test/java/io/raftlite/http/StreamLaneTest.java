@@ -73,8 +73,9 @@ class StreamLaneTest {
         Duration limit = Await.LIMIT;
         Timeouts timeouts =
                 new Timeouts(limit, limit, heartbeat, limit, limit, limit, limit, silence, limit, limit, limit);
-        Lanes.Common common =
-                new Lanes.Common(new Introduction(identity, 7), new Resources(client, threads, timer, timeouts));
+        Lanes.Common common = new Lanes.Common(
+                new Introduction(identity, 7),
+                new Resources(client, threads, timer, timeouts, new PortProbes(Security.NONE, threads, timeouts)));
         return new StreamLane(Lane.BULK, b.id(), common, Peering.at(url), new BackOff(), new Heard());
     }
 

@@ -94,6 +94,12 @@ public final class Meters {
                 elections.disconnected(peer, System.nanoTime());
                 inbox.disconnected(peer);
             }
+
+            @Override
+            public void unreachable(NodeId peer) {
+                elections.disconnected(peer, System.nanoTime());
+                inbox.unreachable(peer);
+            }
         };
     }
 

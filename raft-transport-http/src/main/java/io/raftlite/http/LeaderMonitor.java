@@ -1,0 +1,76 @@
+package io.raftlite.http;
+
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import java.net.URI;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Reports a leader that accepts no new connections; see {@link io.raftlite.Raft#unreachable}. It probes the leader only
+ * after a request to it has failed, or after another member has asked for a pre-vote, perhaps for the same reason. So a
+ * healthy cluster pays nothing. Thread-safe.
+ */
+final class LeaderMonitor {
+    /** The number of reports after the last sign of a fault: enough for the other followers to finish their probes. */
+    private static final int REPORTS = 12;
+
+    private final Resources resources;
+    private final Function<NodeId, Optional<URI>> addresses;
+    private final Consumer<NodeId> unreachable;
+
+    /** The sender of the latest heartbeat, unless this node has led since. */
+    private volatile NodeId leader = NodeId.NONE;
+
+    private NodeId suspect = NodeId.NONE;
+    private int reportsLeft;
+
+    /** @param addresses returns the address of a peer; empty if it is none, or if the transport is closed */
+    LeaderMonitor(Resources resources, Function<NodeId, Optional<URI>> addresses, Consumer<NodeId> unreachable) {
+        this.resources = resources;
+        this.addresses = addresses;
+        this.unreachable = unreachable;
+    }
+
+    void received(Message message) {
+        if (message instanceof Message.Heartbeat) {
+            leader = message.envelope().from();
+        } else if (message instanceof Message.HeartbeatResponse) {
+            leader = NodeId.NONE;
+        } else if (message instanceof Message.PreVoteRequest) {
+            failed(leader);
+        }
+    }
+
+    /** Records that a request to a peer has failed. */
+    synchronized void failed(NodeId peer) {
+        if (peer.isNone() || !peer.equals(leader)) {
+            return;
+        }
+        if (suspect.isNone()) {
+            resources.timer().after(0, this::check);
+        }
+        suspect = peer;
+        reportsLeft = REPORTS;
+    }
+
+    private synchronized void check() {
+        NodeId peer = suspect;
+        suspect = NodeId.NONE;
+        Optional<URI> address = addresses.apply(peer);
+        if (address.isEmpty() || !peer.equals(leader) || reportsLeft == 0) {
+            return;
+        }
+        PortProbes.Verdict verdict = resources.probes().check(address.get());
+        if (verdict == PortProbes.Verdict.REACHABLE) {
+            return;
+        }
+        suspect = peer;
+        resources.timer().after(resources.timeouts().heartbeat().toNanos() / 2, this::check);
+        if (verdict == PortProbes.Verdict.UNREACHABLE) {
+            reportsLeft--;
+            unreachable.accept(peer);
+        }
+    }
+}
