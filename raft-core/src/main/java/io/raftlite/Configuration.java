@@ -39,10 +39,7 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         outgoing = outgoing.stream().sorted().toList();
         EntryId.requireInRange("recoveries", recoveries);
         logId = logId == LogId.NONE ? LogId.derived(members) : EntryId.requireInRange("log id", logId);
-        if (members.size() > MAX_MEMBERS) {
-            throw new IllegalArgumentException(
-                    members.size() + " members are too many, at most " + MAX_MEMBERS + " are allowed");
-        }
+        requireCount(members.size());
         for (int i = 1; i < members.size(); i++) {
             if (members.get(i - 1).id().equals(members.get(i).id())) {
                 throw new IllegalArgumentException(
@@ -237,14 +234,14 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
             }
             long recoveries = in.getLong();
             List<Member> members = new ArrayList<>();
-            int count = Short.toUnsignedInt(in.getShort());
+            int count = requireCount(Short.toUnsignedInt(in.getShort()));
             for (int i = 0; i < count; i++) {
                 NodeId id = NodeId.of(text(in));
                 String address = text(in);
                 members.add(new Member(id, address, Member.Kind.of(in.get()), in.getLong()));
             }
             List<NodeId> outgoing = new ArrayList<>();
-            int outgoingCount = Short.toUnsignedInt(in.getShort());
+            int outgoingCount = requireCount(Short.toUnsignedInt(in.getShort()));
             for (int i = 0; i < outgoingCount; i++) {
                 outgoing.add(members.get(Short.toUnsignedInt(in.getShort())).id());
             }
@@ -252,6 +249,14 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         } catch (BufferUnderflowException | IndexOutOfBoundsException cut) {
             throw new IllegalArgumentException("configuration is cut short", cut);
         }
+    }
+
+    private static int requireCount(int members) {
+        if (members > MAX_MEMBERS) {
+            throw new IllegalArgumentException(
+                    members + " members are too many, at most " + MAX_MEMBERS + " are allowed");
+        }
+        return members;
     }
 
     private static String text(ByteBuffer in) {

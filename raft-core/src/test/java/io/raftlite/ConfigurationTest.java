@@ -160,4 +160,11 @@ class ConfigurationTest {
         assertThat(recovered.joinedTo(recovered.without(C)).recoveries()).isEqualTo(2);
         assertThat(recovered.joinedTo(recovered.without(C)).left().recoveries()).isEqualTo(2);
     }
+
+    @Test
+    void too_many_members_are_refused_before_they_are_read() {
+        ByteBuffer countAlone = ByteBuffer.allocate(11).put((byte) 1).putLong(0).putShort((short) 1_025);
+
+        assertThatThrownBy(() -> Configuration.decode(countAlone.flip())).hasMessageContaining("too many");
+    }
 }
