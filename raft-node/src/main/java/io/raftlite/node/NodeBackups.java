@@ -20,6 +20,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,11 +61,11 @@ final class NodeBackups implements Backups.Source {
                 .whenComplete((applied, failure) -> machine.forget(question))
                 .thenApply(applied -> new Backups.Captured(
                         applied.index(),
-                        Backup.of(
-                                clusterName(),
-                                node.birth().cluster(),
-                                applied.index(),
-                                Objects.requireNonNull(state.get()))));
+                        new Backup(clusterName(), origin(applied.index()), Objects.requireNonNull(state.get()))));
+    }
+
+    private String origin(long index) {
+        return Backup.origin(node.birth().cluster(), node.status().logId(), Instant.now(), index);
     }
 
     /**

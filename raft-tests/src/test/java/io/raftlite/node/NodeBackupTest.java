@@ -17,6 +17,7 @@ import io.raftlite.node.kv.Transaction.Step;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
+import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,6 +169,9 @@ class NodeBackupTest {
                 InputStream second = Backup.content(clients)) {
             assertThat(first.readAllBytes()).isEqualTo(second.readAllBytes());
         }
+        assertThat(Backup.verify(clients).logId())
+                .isEqualTo(node.status().logId())
+                .isNotZero();
         write(node, "SET a=2");
 
         assertThat(node.restore(clients)).isGreaterThan(index);
@@ -273,5 +278,50 @@ class NodeBackupTest {
         for (RaftNode node : nodes) {
             assertThat(text(node, restored.join())).isEqualTo(state);
         }
+    }
+
+    /** Counts, and records each state that it is given. */
+    private static final class Count extends TypedMachine<Long, Long, Long> {
+        private final List<Long> restored = new CopyOnWriteArrayList<>();
+        private long sum;
+
+        @Override
+        protected Long apply(Long amount) {
+            sum += amount;
+            return sum;
+        }
+
+        @Override
+        protected Long state() {
+            return sum;
+        }
+
+        @Override
+        protected void restore(Long state) {
+            restored.add(state);
+            sum = state;
+        }
+    }
+
+    /** Decoding its old state beside the live one would need twice the heap, after the commit. */
+    @Test
+    void a_typed_machine_keeps_its_state_after_an_unreadable_backup_without_reading_it_again() throws Exception {
+        Count count = new Count();
+        start(members(1), "A", config -> RaftNode.start(config, count));
+        RaftNode node = leader();
+        node.submit(count, 5L).join();
+        Path file = directory.resolve("backup");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            new Backup(
+                            "raft",
+                            "id",
+                            content -> content.write(Notes.bytes("RLKV").array()))
+                    .writeTo(out);
+        }
+
+        assertThatThrownBy(() -> node.restore(file)).hasMessageContaining("cannot read the backup");
+
+        assertThat(node.submit(count, 1L).join()).isEqualTo(6);
+        assertThat(count.restored).isEmpty();
     }
 }

@@ -73,11 +73,6 @@ public record Backup(String clusterName, String origin, Snapshot content) {
         }
     }
 
-    /** Returns the backup of a cluster's state, which has all entries up to {@code index}. */
-    public static Backup of(String clusterName, String cluster, long index, Snapshot content) {
-        return new Backup(clusterName, origin(cluster, 0, Instant.now(), index), content);
-    }
-
     /** Returns the origin of a state that has all entries up to {@code index} of a log, whose identity may be 0. */
     public static String origin(String cluster, long logId, Instant time, long index) {
         return cluster + (logId == 0 ? "" : " log=" + logId) + " time=" + time.truncatedTo(ChronoUnit.SECONDS)
