@@ -203,7 +203,7 @@ final class BackupSchedule {
             return true;
         } catch (IOException | RuntimeException | OutOfMemoryError cause) {
             logger.warn("{} [SNAPSHOT] cannot make a backup in {}: {}", node, directory, cause.toString());
-            failure = Optional.of(cause + " in " + directory);
+            failure = Optional.of(directory + ": " + cause);
             return false;
         } finally {
             writingSinceNanos = OptionalLong.empty();
