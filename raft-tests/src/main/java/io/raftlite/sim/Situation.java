@@ -64,8 +64,6 @@ public enum Situation {
     DAMAGE_REFUSED("a damaged disk refused"),
     /** A server lacks entries that it had confirmed, because its disk was replaced by an old copy, and is refused. */
     FORGETFUL_REFUSED("a server refused for what it has forgotten"),
-    /** A majority loses its disks and founds the cluster again, while other members run with the old log. */
-    MAJORITY_LOST("a cluster founded again beside its old log"),
     /** A follower is notified that its connection to the leader ended, but the leader is running. */
     LIVE_LEADER_LOST("a connection to a live leader reset"),
     /** A server that cannot apply the log becomes a member, and must not vote. */
@@ -76,7 +74,10 @@ public enum Situation {
     /** A leader ends whose followers have stopped their timers. */
     SLEEPING_LEADER_LOST("a leader lost while all slept"),
     /** A server that has stopped its timer is asked for a pre-vote: it has to find out whether its leader is gone. */
-    PRE_VOTE_IN_SLEEP("a pre-vote asked of a server that sleeps");
+    PRE_VOTE_IN_SLEEP("a pre-vote asked of a server that sleeps"),
+
+    /** A majority loses its disks and founds the cluster again, while other members run with the old log. */
+    MAJORITY_LOST("a cluster founded again beside its old log");
 
     private final String words;
 
