@@ -4,6 +4,7 @@ import io.raftlite.client.ClusterStatus.Health;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -36,7 +37,10 @@ final class Diagnosis {
         this.members = members;
         examineQuorum();
         if (status.nodes().stream().anyMatch(NodeStatus::reachable)) {
-            status.nodes().forEach(this::examineNode);
+            // A refusal never ends by itself, and may mean that the node has the only copy of some data.
+            status.nodes().stream()
+                    .sorted(Comparator.comparing(node -> node.refusal().isEmpty()))
+                    .forEach(this::examineNode);
         }
         examineReports();
     }

@@ -50,7 +50,7 @@ final class StatusView {
                         status.leader().filter(NodeStatus::reachable).isPresent()
                                 ? String.valueOf(status.lag(node))
                                 : "-",
-                        node.diskFull() ? "disk full" : node.problem().isEmpty() ? "ok" : node.problem(),
+                        health(node),
                         node.version().isEmpty() ? "-" : node.version());
             } else {
                 String role = node.isVouchedFor() ? node.role() : "-";
@@ -58,6 +58,16 @@ final class StatusView {
             }
         }
         return table;
+    }
+
+    private static String health(NodeStatus node) {
+        if (node.diskFull()) {
+            return "disk full";
+        }
+        if (!node.problem().isEmpty()) {
+            return node.problem();
+        }
+        return node.refusal().isEmpty() ? "ok" : "refused";
     }
 
     /** Returns why nodes do not answer, and what others are doing. */
@@ -116,6 +126,7 @@ final class StatusView {
         json.addProperty("lag", status.lag(node));
         json.addProperty("diskFull", node.diskFull());
         json.addProperty("problem", node.problem());
+        json.addProperty("refusal", node.refusal());
         json.addProperty("underWay", node.underWay());
         json.addProperty("version", node.version());
         return json;

@@ -46,6 +46,7 @@ public final class StatusHandlers {
             json.name("version").value(Version.text());
             json.name("url").value(report.url().toString());
             json.name("clusterId").value(report.cluster());
+            json.name("logId").value(status.logId());
             json.name("recoveries").value(status.configuration().recoveries());
             json.name("time").value(Instant.now().toString());
             json.name("electionTimeoutMillis").value(report.electionTimeout().toMillis());
