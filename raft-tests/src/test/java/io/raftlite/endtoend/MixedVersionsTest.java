@@ -23,6 +23,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes and clients of this version and an earlier one in one cluster, during an upgrade and a downgrade. */
 @Tag("mixed")
@@ -53,8 +56,10 @@ class MixedVersionsTest {
     }
 
     /** A leader of either version, with one follower of each: both take commands, and both take snapshots from it. */
-    @Test
-    void a_leader_of_either_version_serves_followers_of_both() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "json"})
+    void a_leader_of_either_version_serves_followers_of_both(String wire) throws Exception {
+        cluster.options("--snapshot-bytes", "50KB", "--wire", wire);
         cluster.version("A", earlier::nodeJar);
         cluster.version("B", earlier::nodeJar);
         cluster.startAll();
@@ -97,6 +102,22 @@ class MixedVersionsTest {
                 requireEqualValues();
             }
         }
+    }
+
+    /** The old log is always one of the earlier version. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true", "false, false"})
+    void a_member_refuses_a_cluster_that_was_founded_again(boolean isSurvivorEarlier, boolean areFoundersEarlier)
+            throws Exception {
+        cluster.names().forEach(name -> cluster.version(name, earlier::nodeJar));
+        WipedMajority loss = new WipedMajority(cluster);
+
+        for (String name : cluster.names()) {
+            boolean isEarlier = name.equals("C") ? isSurvivorEarlier : areFoundersEarlier;
+            cluster.version(name, isEarlier ? earlier::nodeJar : RealCluster::nodeJar);
+        }
+
+        loss.foundAgain();
     }
 
     @Test
