@@ -13,6 +13,7 @@ enum FaultKind {
     NARROW_LINK("narrow a link", NetworkStrikes::narrowLink),
     RESET("reset a connection", NetworkStrikes::reset),
     FALSE_RESET("report a false reset", NetworkStrikes::falseReset),
+    UNREACHABLE("report a port as unreachable", NetworkStrikes::unreachable),
     WEATHER("change the weather", NetworkStrikes::changeWeather),
     CRASH("crash", ProcessStrikes::crash),
     CRASH_AT_FLUSH("crash at a flush", ProcessStrikes::crashAtFlush),

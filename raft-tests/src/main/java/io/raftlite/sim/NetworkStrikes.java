@@ -89,6 +89,17 @@ final class NetworkStrikes {
         }
     }
 
+    /** Reports to most servers, twice, that a peer accepts no connections. They may then replace a leader that still runs. */
+    static void unreachable(Strike strike) {
+        SimServer peer = strike.leaderOrAny();
+        for (SimServer server : strike.world().servers()) {
+            if (server != peer && strike.lots().happens(0.8)) {
+                server.unreachable(peer.id());
+                strike.later(500, () -> server.unreachable(peer.id()));
+            }
+        }
+    }
+
     static void changeWeather(Strike strike) {
         strike.world().faults(weather(strike, 0.2));
     }
