@@ -46,6 +46,9 @@ final class MajorityLoss {
         if (survivors.isEmpty()) {
             return;
         }
+        // A response goes back on the connection of its request, so a new disk never gets one that was meant for the
+        // old.
+        lost.forEach(id -> survivors.forEach(survivor -> old.network().reset(id, survivor.id())));
         old.coverage().count(Situation.MAJORITY_LOST);
         old.agenda().limit(old.events() + MOST_EVENTS);
         old.sharesNetworkWith(fresh);
