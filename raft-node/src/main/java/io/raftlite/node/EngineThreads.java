@@ -26,12 +26,12 @@ record EngineThreads(
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     static EngineThreads of(NodeConfig config) {
-        return config.tuning().host().map(EngineThreads::shared).orElseGet(() -> own(config.name()));
+        return config.tuning().host().map(host -> shared(host, config)).orElseGet(() -> own(config.name()));
     }
 
-    private static EngineThreads shared(GroupHost host) {
+    private static EngineThreads shared(GroupHost host, NodeConfig config) {
         return new EngineThreads(
-                host.loops(),
+                host.loop(config.advertise()),
                 new SerialExecutor(host.workers()),
                 new SerialExecutor(host.workers()),
                 host.background(),

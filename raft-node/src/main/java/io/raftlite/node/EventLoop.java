@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only threads of the node and of the network take turns. An application's thread may be interrupted, which would
  * close the socket or file that it writes to in a turn; it may also be virtual, hold locks, or have a low priority. It
- * leaves its request to the loop's threads.
+ * leaves its request to the loop's threads. On a {@link RoundLoop} every thread does so, and a group has one turn in each
+ * round.
  *
  * <p>Messages and requests are bounded: an excess message is dropped, an excess request refused. Results of the disk
  * and the state machine are never refused; the replica limits the work that produces them.
@@ -46,8 +47,6 @@ final class EventLoop implements Inbox, Executor {
     private static final int TURN = 1_024;
     /** How many turns in a row a thread takes that has only added input. */
     private static final int MAX_TURNS = 4;
-    /** How many turns in a row a thread of the loop takes before other loops on the same threads have theirs. */
-    private static final int MAX_OWN_TURNS = 64;
 
     private static final long MAX_DRIFT_MILLIS = 50;
     /** How long it waits if there is no memory for a call of a thread. */
@@ -66,6 +65,7 @@ final class EventLoop implements Inbox, Executor {
 
     private final Queue<Request> requests = new LinkedBlockingQueue<>(MAX_REQUESTS);
     private final Executor threads;
+    private final boolean isInRounds;
     /** Whether a thread of the loop runs it, or is about to. */
     private final AtomicBoolean isCalled = new AtomicBoolean();
 
@@ -100,6 +100,7 @@ final class EventLoop implements Inbox, Executor {
             LongConsumer late,
             Consumer<Throwable> ended) {
         this.threads = threads;
+        this.isInRounds = threads instanceof RoundLoop;
         this.clock = clock;
         this.published = published;
         this.late = late;
@@ -207,7 +208,12 @@ final class EventLoop implements Inbox, Executor {
      * first reads from the others that are ready, so that all their input is handled in one turn.
      */
     private void wake() {
-        if (!NetworkThread.isCurrent()) {
+        if (isInRounds) {
+            // Input that comes before the start is handled by the first turn.
+            if (replica != null) {
+                callThread();
+            }
+        } else if (!NetworkThread.isCurrent()) {
             drive();
         } else if (!isDeferred.get()) {
             isDeferred.set(true);
@@ -269,7 +275,6 @@ final class EventLoop implements Inbox, Executor {
     /** Takes turns as long as there is work; the last one ends the loop. */
     private void run() {
         Replica driven = replica();
-        int turns = 0;
         do {
             driving.lock();
             try {
@@ -281,8 +286,7 @@ final class EventLoop implements Inbox, Executor {
             } finally {
                 driving.unlock();
             }
-            turns++;
-        } while (hasWork() && turns < MAX_OWN_TURNS);
+        } while (!isInRounds && hasWork());
         isCalled.set(false);
         // Whoever has found this call open has left its work to this thread; so has the alarm, and there is no other.
         if (hasWork() || isOver() || (hasRung && deadlineNanos != Long.MAX_VALUE)) {

@@ -6,12 +6,11 @@ import io.raftlite.node.calls.SharedThreads;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.StorageException;
 import java.io.IOException;
+import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * @param security the certificates of the port
  * @param links the connections to the other nodes
  * @param disk the directories of the groups, and their shared log; empty if they are in memory
- * @param loops run the protocol of each group
+ * @param loops run the protocol, each for a fixed share of the groups
  * @param workers run the state machines, and write the logs
  * @param background runs tasks that may block
  * @param callbacks runs the callbacks of the application
@@ -30,38 +29,33 @@ record GroupHost(
         NodeSecurity security,
         Links links,
         Optional<GroupsDirectory> disk,
-        ExecutorService loops,
+        List<RoundLoop> loops,
         SharedThreads workers,
         Executor background,
         Executor callbacks)
         implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
 
-    /** A turn does not wait, but may be long. */
-    private static final int MIN_LOOPS = 4;
+    /** The other processors read sockets, write the log, and run the state machines. */
+    private static final int PROCESSORS_PER_LOOP = 2;
 
     static GroupHost of(NodeConfig config) throws NodeException {
         NodeSecurity security = NodeSecurity.of(config);
         String name = config.name();
         Optional<GroupsDirectory> disk = open(config);
-        int threads = Math.max(MIN_LOOPS, Runtime.getRuntime().availableProcessors());
-        ThreadPoolExecutor loops = new ThreadPoolExecutor(
-                threads,
-                threads,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> new NodeThread(task, "raft-loop-" + name));
-        // Later there may be no room for them.
-        loops.prestartAllCoreThreads();
         Links links = new Links(name, config.electionTimeout(), security.calls());
-        config.members().keySet().forEach(links::addNode);
+        SharedThreads workers = new SharedThreads(task -> new NodeThread(task, "raft-work-" + name));
+        // The network goes first, so that the peers write their logs while this node writes its own.
+        List<RoundLoop> loops = Stream.generate(
+                        () -> new RoundLoop("raft-loop-" + name, round -> workers.batch(() -> links.batch(round))))
+                .limit(Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_LOOP))
+                .toList();
         return new GroupHost(
                 security,
                 links,
                 disk,
                 loops,
-                new SharedThreads(task -> new NodeThread(task, "raft-work-" + name)),
+                workers,
                 new CallbackThreads("raft-task-" + name),
                 new CallbackThreads("raft-callback-" + name));
     }
@@ -74,6 +68,11 @@ record GroupHost(
         } catch (StorageException refused) {
             throw new NodeException(String.valueOf(refused.getMessage()), refused);
         }
+    }
+
+    /** Returns the loop of a group. */
+    RoundLoop loop(URI group) {
+        return loops.get(Math.floorMod(group.getPath().hashCode(), loops.size()));
     }
 
     /** Deletes the data of a group that does not run. */
@@ -92,7 +91,7 @@ record GroupHost(
     public void close() {
         security.close();
         links.close();
-        loops.shutdown();
+        loops.forEach(RoundLoop::close);
         try {
             if (disk.isPresent()) {
                 disk.get().close();

@@ -23,6 +23,7 @@ final class AnswerStream implements Answers {
     private final StreamConnection connection;
     private final ConduitStreamSinkChannel channel;
     private final FrameWriter frames;
+    private final Runnable flush = this::flush;
     /** Whether {@link #writable} will be called. */
     private boolean isBlocked;
 
@@ -63,8 +64,13 @@ final class AnswerStream implements Answers {
             return false;
         }
         framing.accept(frames);
-        if (isBlocked) {
-            return true;
+        DeferredWrites.run(flush);
+        return true;
+    }
+
+    private synchronized void flush() {
+        if (isBlocked || isEnded) {
+            return;
         }
         if (connection instanceof SslConnection && Thread.currentThread() != connection.getIoThread()) {
             // Only one thread at a time may use a TLS connection, and the I/O thread reads from it.
@@ -73,7 +79,6 @@ final class AnswerStream implements Answers {
         } else {
             write();
         }
-        return true;
     }
 
     private synchronized void writable() {

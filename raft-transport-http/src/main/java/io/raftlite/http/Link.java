@@ -49,6 +49,7 @@ final class Link {
     private final List<Consumer<FrameWriter>> last = new ArrayList<>();
 
     private final Unread unread = new Unread();
+    private final Runnable writeReady = this::writeReady;
     private long lastNumber;
     private long waitingBytes;
     private long openedNanos = System.nanoTime() - MIN_PAUSE_NANOS;
@@ -184,6 +185,10 @@ final class Link {
      * writes it.
      */
     void write() {
+        DeferredWrites.run(writeReady);
+    }
+
+    private void writeReady() {
         OpenLink open;
         List<Consumer<FrameWriter>> frames;
         synchronized (this) {

@@ -72,6 +72,14 @@ public final class Links implements AutoCloseable {
         return nodes.contains(id);
     }
 
+    /**
+     * Runs {@code round} on this thread. The messages that it sends are written when it ends, with one write for each
+     * connection, so it must not wait for their responses.
+     */
+    public void batch(Runnable round) {
+        DeferredWrites.after(round);
+    }
+
     /** Returns the handler for {@link #PATHS}. */
     public HttpHandler handler() {
         return this::accept;

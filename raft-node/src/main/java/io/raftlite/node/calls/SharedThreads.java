@@ -44,6 +44,9 @@ public final class SharedThreads implements Executor {
 
     private boolean isWatched;
 
+    /** The thread that runs a {@link #batch} starts no worker before its end. */
+    private final ThreadLocal<Boolean> isInBatch = ThreadLocal.withInitial(() -> false);
+
     public SharedThreads(ThreadFactory factory) {
         this(factory, Runtime.getRuntime().availableProcessors());
     }
@@ -56,11 +59,30 @@ public final class SharedThreads implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        Runner more;
         synchronized (this) {
             tasks.add(task);
+        }
+        if (!isInBatch.get()) {
+            startWorker();
+        }
+    }
+
+    /** Runs {@code round} on this thread, and wakes a worker once for all the tasks that it adds. */
+    public void batch(Runnable round) {
+        isInBatch.set(true);
+        try {
+            round.run();
+        } finally {
+            isInBatch.set(false);
+            startWorker();
+        }
+    }
+
+    private void startWorker() {
+        Runner more;
+        synchronized (this) {
             more = another();
-            if (more == null) {
+            if (more == null || tasks.size() > 1) {
                 watch();
             }
         }
