@@ -37,6 +37,7 @@ public final class RaftGroups implements AutoCloseable {
     /** Can be read while a group is being started, which may take long. */
     private final Map<String, RaftNode> groups = new ConcurrentSkipListMap<>();
 
+    private final StoreStarter stores = new StoreStarter();
     private final LeaderSpread spread;
     private final HeapCare heap;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -116,7 +117,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /** Starts a group with the key-value store as its state machine, on all members. */
     public RaftNode store(String name) throws NodeException {
-        return start(name, member -> true, RaftNode::start);
+        return start(name, member -> true, stores::start);
     }
 
     private synchronized RaftNode start(String name, Predicate<NodeId> isMember, Start start) throws NodeException {

@@ -225,7 +225,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      * @throws NodeException if the data cannot be used or the port cannot be had; nothing is left running then
      */
     public static RaftNode start(NodeConfig config) throws NodeException {
-        return StoreStarter.start(config);
+        return new StoreStarter().start(config);
     }
 
     /**

@@ -1,12 +1,13 @@
 package io.raftlite.node;
 
-import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.node.store.StoreBudgets;
 
-/** Leads from {@link RaftNode#start(NodeConfig)}, which is older than other state machines, to the store. */
+/** Leads from {@link RaftNode#start(NodeConfig)} and {@link RaftGroups#store} to the store. */
 final class StoreStarter {
-    private StoreStarter() {}
+    private final StoreBudgets budgets = new StoreBudgets();
 
-    static RaftNode start(NodeConfig config) throws NodeException {
-        return KeyValueNode.start(config);
+    /** Starts a store that shares its limits with the others of this starter. */
+    RaftNode start(NodeConfig config) throws NodeException {
+        return budgets.start(config);
     }
 }

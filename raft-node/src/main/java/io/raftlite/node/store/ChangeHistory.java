@@ -3,6 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.node.kv.Changes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest changes of the store, in the order of the log, so that whoever follows them can continue where it stopped.
  *
- * <p>The state machine's thread writes them for every command, so it takes no lock, and copies the texts into pages of
+ * <p>The state machine's thread writes them for every command, so it takes a lock only to begin a page, and copies the texts into pages of
  * bytes: millions of small objects that live for seconds would cost the garbage collector more than the commands. Any
- * thread may read meanwhile. When there are enough pages, the oldest one is written again.
+ * thread may read meanwhile. The {@link HistoryBudget} of the node decides which pages are evicted.
  *
  * <p>All changes of a command have one index, and so are one event for clients. A command that changes too much for that
  * ends the history, as when very many keys expire together: clients then read the keys again, page by page.
@@ -52,6 +53,9 @@ final class ChangeHistory implements Changes {
         /** All changes after this index are on this page or on later ones. */
         private final long after;
 
+        /** Orders the pages of all stores by age. */
+        private final long number;
+
         private final ByteBuffer bytes;
         private final AtomicInteger end = new AtomicInteger();
         private volatile @Nullable Page next;
@@ -59,7 +63,8 @@ final class ChangeHistory implements Changes {
         /** How many threads read it; less than 0 once its bytes may have changed. */
         private final AtomicInteger readers = new AtomicInteger();
 
-        Page(long after, ByteBuffer bytes) {
+        Page(long after, long number, ByteBuffer bytes) {
+            this.number = number;
             this.after = after;
             this.bytes = bytes;
         }
@@ -82,18 +87,13 @@ final class ChangeHistory implements Changes {
     /** The result of reading if changes are forgotten that should be read. */
     static final long FORGOTTEN = -1;
 
-    private static final long MIN_BYTES = 4 << 20;
-    private static final long MAX_BYTES = 64 << 20;
-    private static final int SHARE_OF_HEAP = 32;
-    private static final int PAGE_BYTES = 64 << 10;
     /** What a command may change. As an event in JSON, that is at most six times as long, which clients can take. */
     private static final int MAX_COMMAND_BYTES = 4 << 20;
 
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
     private static final int NONE = -1;
 
-    private final long limitBytes;
-    private final int pageBytes;
+    private final HistoryBudget budget;
     /** Where the changes of the command that is being applied begin on the last page, or {@link #NONE}. */
     private int start = NONE;
 
@@ -108,17 +108,27 @@ final class ChangeHistory implements Changes {
     private volatile long lastIndex;
     private volatile @Nullable Follower follower;
 
-    ChangeHistory(long limitBytes, int pageBytes) {
-        this.limitBytes = limitBytes;
-        this.pageBytes = pageBytes;
-        this.first = new Page(0, ByteBuffer.allocate(0));
+    /** Creates an empty history, which uses {@code budget} until it is {@linkplain #release released}. */
+    ChangeHistory(HistoryBudget budget) {
+        this.budget = budget;
+        this.first = new Page(0, 0, ByteBuffer.allocate(0));
         this.last = first;
+        budget.add(this);
     }
 
-    /** Returns one that uses a small share of the heap. */
-    static ChangeHistory ofHeap() {
-        long share = Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP;
-        return new ChangeHistory(Math.max(MIN_BYTES, Math.min(MAX_BYTES, share)), PAGE_BYTES);
+    /** Creates a history with a budget of its own. */
+    ChangeHistory(long limitBytes, int pageBytes) {
+        this(new HistoryBudget(limitBytes, pageBytes));
+    }
+
+    /** Leaves the budget to the other stores, because this one has stopped. */
+    void release() {
+        synchronized (budget) {
+            budget.remove(this);
+            while (hasSealedPage()) {
+                var unused = evictFirstPage();
+            }
+        }
     }
 
     /** Sets who is called for each command. */
@@ -167,20 +177,22 @@ final class ChangeHistory implements Changes {
         ByteBuffer earlier = start == NONE
                 ? ByteBuffer.allocate(HEAD_BYTES).putLong(0, index)
                 : bytes.duplicate().limit(bytes.position()).position(start).slice();
-        turnPage(Math.max(pageBytes, 2 * earlier.capacity() + length));
+        turnPage(earlier.clear(), length);
         start = 0;
         isOnNewPage = true;
-        return last.bytes.put(earlier.clear());
+        return last.bytes;
     }
 
     @Override
     public void replaced(long index) {
         start = NONE;
-        Page only = new Page(index, ByteBuffer.allocate(0));
-        heldBytes = 0;
+        Page only = new Page(index, 0, ByteBuffer.allocate(0));
         lastChange = index;
-        first = only;
-        last = only;
+        synchronized (budget) {
+            heldBytes = 0;
+            first = only;
+            last = only;
+        }
         lastIndex = index;
         Follower told = follower;
         if (told != null) {
@@ -233,25 +245,47 @@ final class ChangeHistory implements Changes {
         isOnNewPage = false;
     }
 
-    /**
-     * Begins a page, in place of the oldest one if there are enough: pages that are allocated again and again would be
-     * moved from one generation of the heap to the next.
-     */
-    private void turnPage(int length) {
-        ByteBuffer bytes = null;
-        Page oldest = first;
-        for (Page next = oldest.next; next != null && heldBytes + length > limitBytes; next = oldest.next) {
-            heldBytes -= oldest.bytes.capacity();
-            if (oldest.bytes.capacity() == length && oldest.release()) {
-                bytes = oldest.bytes;
-            }
-            oldest = next;
+    /** Begins a page with the earlier changes of this command, and space for {@code length} more bytes. */
+    private void turnPage(ByteBuffer earlier, int length) {
+        // The copy is made under the lock: once the page with the earlier changes is sealed, any store may reuse it.
+        synchronized (budget) {
+            int capacity = Math.max(budget.pageBytes(), 2 * earlier.capacity() + length);
+            Page page = new Page(
+                    lastChange,
+                    budget.nextPage(),
+                    budget.allocate(this, capacity).put(earlier));
+            heldBytes += capacity;
+            last.next = page;
+            last = page;
         }
-        first = oldest;
-        Page page = new Page(lastChange, bytes == null ? ByteBuffer.allocate(length) : bytes.clear());
-        heldBytes += length;
-        last.next = page;
-        last = page;
+    }
+
+    /** Returns the size of all pages. This and the next four methods need the lock of the budget. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Returns the size of the page that is being written. */
+    int openBytes() {
+        return last.bytes.capacity();
+    }
+
+    boolean hasSealedPage() {
+        return first != last;
+    }
+
+    /** Returns the number of the oldest page. */
+    long firstPage() {
+        return first.number;
+    }
+
+    /** Forgets the oldest page, which is sealed. Returns its bytes for reuse, or null if a thread still reads them. */
+    @Nullable
+    ByteBuffer evictFirstPage() {
+        Page oldest = first;
+        first = Objects.requireNonNull(oldest.next);
+        heldBytes -= oldest.bytes.capacity();
+        return oldest.release() ? oldest.bytes : null;
     }
 
     /** Returns the index of the last command whose changes can be read. */

@@ -27,11 +27,10 @@ public final class KeyValueNode {
         try {
             RaftNode started = RaftNode.start(
                     config, machine, (node, api) -> KeyValuePages.of(node, machine, config.spoolDirectory()));
-            var unused = started.stopped()
-                    .whenComplete((done, failure) -> machine.storeRoom().release());
+            var unused = started.stopped().whenComplete((done, failure) -> machine.release());
             return started;
         } catch (NodeException | RuntimeException failure) {
-            machine.storeRoom().release();
+            machine.release();
             throw failure;
         }
     }

@@ -51,7 +51,11 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
 
     /** @param name the node's name in the log */
     StoreMachine(String name) {
-        this(StoreRoom.ofHeap(name), ChangeHistory.ofHeap(), System::nanoTime);
+        this(name, new StoreBudgets());
+    }
+
+    StoreMachine(String name, StoreBudgets shared) {
+        this(StoreRoom.ofHeap(name), new ChangeHistory(shared.history()), System::nanoTime);
     }
 
     StoreMachine(StoreRoom storeRoom, ChangeHistory history, LongSupplier nanoTime) {
@@ -74,6 +78,12 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
     /** Returns the latest changes. */
     ChangeHistory history() {
         return history;
+    }
+
+    /** Leaves the memory to the other stores, because this one has stopped. */
+    void release() {
+        storeRoom.release();
+        history.release();
     }
 
     /** Prepares the store for clients with rights of their own. */

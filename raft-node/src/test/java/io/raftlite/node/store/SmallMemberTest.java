@@ -31,7 +31,9 @@ class SmallMemberTest {
 
     private static StoreMachine machine(String name, long limitBytes) {
         return new StoreMachine(
-                new StoreRoom(name, limitBytes, new AtomicLong()), ChangeHistory.ofHeap(), System::nanoTime);
+                new StoreRoom(name, limitBytes, new AtomicLong()),
+                new ChangeHistory(HistoryBudget.ofHeap()),
+                System::nanoTime);
     }
 
     @BeforeEach
