@@ -96,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
             WriteAheadLog log =
                     part.open(disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, part));
             lock.close();
-            return new DataDirectory(directory, () -> part.end(disk), identity, isNew, log);
+            return new DataDirectory(directory, () -> part.end(disk, identity.incarnation()), identity, isNew, log);
         } catch (IOException failure) {
             release(lock);
             throw Unusable.because(directory, failure);

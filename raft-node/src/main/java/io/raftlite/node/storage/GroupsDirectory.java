@@ -219,10 +219,8 @@ public final class GroupsDirectory implements AutoCloseable {
     private static void requireNothingLost(Path sharedLog, long logId) throws StorageException {
         Path lost = sharedLog.resolve(LOST + logId);
         if (Files.exists(lost)) {
-            throw new StorageException(
-                    "its node ran without it after a crash, and dropped the copies of its last writes;"
-                            + " if only the process had ended, and not the machine, nothing is missing: delete " + lost
-                            + "; else" + StorageException.REMEDY.substring(1));
+            throw new StorageException("its node ran without it, and dropped the copies of its last writes, as " + lost
+                    + " records" + StorageException.REMEDY);
         }
     }
 
@@ -325,10 +323,11 @@ public final class GroupsDirectory implements AutoCloseable {
         }
 
         /** Completes the directory of a group that writes no more, and removes the mark. */
-        void end(Disk disk) throws IOException {
+        void end(Disk disk, long logId) throws IOException {
             logs.remove(this);
             open.remove(group);
             settle(group);
+            requireNothingLost(data.resolve(SHARED), logId);
             disk.delete(mark);
         }
     }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * records. A segment is completely durable before the next one is created, so only the last segment can have data that
  * is not durable.
  *
+ * <p>With a {@link Copy}, a sync leaves the segment alone. The records are written back before this writer reads the segment,
+ * adds other records to it, or begins the next one.
+ *
  * <p>After any {@link IOException} except {@link DiskFullException} this writer must not be used again: the written
  * data may be lost, and a second flush proves nothing.
  */
@@ -32,11 +35,14 @@ final class LogWriter implements AutoCloseable {
     /** Another durable place for records. */
     interface Copy {
         /**
-         * Takes a copy of the records that were written at {@code offset}.
+         * Takes a copy of the records that belong at {@code offset}.
          *
-         * @return completes with whether they are durable there; else their file is flushed
+         * @return completes with whether they are durable there; else they are written to their file, with an fsync
          */
         CompletableFuture<Boolean> keep(SegmentHeader segment, long offset, ByteBuffer records);
+
+        /** Writes the kept records from {@code offset} on to their segment, unless a checkpoint has done so. */
+        void writeBack(Segment segment, long offset) throws IOException;
     }
 
     /** Something to do with a disk. */
@@ -61,6 +67,9 @@ final class LogWriter implements AutoCloseable {
     private long endPosition;
     private long writtenPosition;
     private long durablePosition;
+    /** The offset from which the current segment may lack records that the copy has kept; 0 if it lacks none. */
+    private long deferredOffset;
+
     private boolean lackedRoom;
     private boolean removalIsUnforced;
     private LongConsumer flushing = nowNanos -> {};
@@ -138,9 +147,13 @@ final class LogWriter implements AutoCloseable {
             write();
         }
         if (gathered.remaining() < room) {
-            long doubled = Math.min(GATHER_BYTES, Math.max(FIRST_GATHER_BYTES, 2L * gathered.capacity()));
-            gathered = ByteBuffer.allocateDirect((int) Math.max(doubled, gathered.position() + room))
-                    .put(gathered.slice(0, gathered.position()));
+            long doubled = Math.min(GATHER_BYTES, 2L * gathered.capacity());
+            int capacity = (int) Math.max(doubled, gathered.position() + room);
+            // A group keeps its buffer for one sync only, because a node may have a thousand groups.
+            ByteBuffer larger = copy == null
+                    ? ByteBuffer.allocateDirect(Math.max(FIRST_GATHER_BYTES, capacity))
+                    : ByteBuffer.allocate(capacity);
+            gathered = larger.put(gathered.slice(0, gathered.position()));
         }
         RecordFormat.encode(persist, writtenPosition + gathered.position(), durablePosition, gathered);
     }
@@ -163,6 +176,7 @@ final class LogWriter implements AutoCloseable {
 
     private void roll(long recordBytes) throws IOException {
         sync();
+        writeBack();
         Spare spare = spares.take(SegmentHeader.BYTES + recordBytes);
         try {
             ByteBuffer end = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
@@ -218,6 +232,7 @@ final class LogWriter implements AutoCloseable {
         if (lackedRoom) {
             gatherAgain();
         }
+        writeBack();
         if (gathered.position() > 0) {
             long start = writtenPosition;
             long end = start + gathered.position();
@@ -227,6 +242,14 @@ final class LogWriter implements AutoCloseable {
             withRoom(() -> current.file().write(current.offset(start), gathered.flip()));
             gathered.clear();
             writtenPosition = end;
+        }
+    }
+
+    private void writeBack() throws IOException {
+        Copy keeper = copy;
+        if (keeper != null && deferredOffset > 0) {
+            withRoom(() -> keeper.writeBack(current, deferredOffset));
+            deferredOffset = 0;
         }
     }
 
@@ -244,7 +267,7 @@ final class LogWriter implements AutoCloseable {
     }
 
     /**
-     * Writes the appended records, and passes them to the copy. The next call must be {@link #sync}, which need not wait for the
+     * Passes the appended records to the copy, or writes them. The next call must be {@link #sync}, which need not wait for the
      * copy once the result is complete.
      */
     CompletableFuture<Boolean> beginSync() throws IOException {
@@ -254,12 +277,15 @@ final class LogWriter implements AutoCloseable {
         // A disk that hangs may already do so here.
         flushing.accept(System.nanoTime());
         boolean isInBuffer = writtenPosition == durablePosition && !lackedRoom;
-        write();
-        flushNanos = System.nanoTime();
-        copied = copy != null && isInBuffer
-                ? copy.keep(current.header(), current.offset(durablePosition), gathered.slice(0, (int)
-                        (endPosition - durablePosition)))
-                : NOT_COPIED;
+        if (copy != null && isInBuffer) {
+            flushNanos = System.nanoTime();
+            copied = copy.keep(
+                    current.header(), current.offset(durablePosition), gathered.slice(0, gathered.position()));
+        } else {
+            write();
+            flushNanos = System.nanoTime();
+            copied = NOT_COPIED;
+        }
         return copied;
     }
 
@@ -269,9 +295,16 @@ final class LogWriter implements AutoCloseable {
             CompletableFuture<Boolean> isCopied = copied == null ? beginSync() : copied;
             copied = null;
             if (!await(isCopied)) {
+                write();
                 withRoom(() -> current.file().force());
+            } else if (deferredOffset == 0) {
+                deferredOffset = current.offset(durablePosition);
+            }
+            if (copy != null) {
+                gathered = NO_BUFFER;
             }
             flushed.accept(System.nanoTime() - flushNanos);
+            writtenPosition = endPosition;
             durablePosition = endPosition;
             unforced.clear();
         }
@@ -303,9 +336,8 @@ final class LogWriter implements AutoCloseable {
         }
     }
 
-    /** Gives back the buffer and the open files until they are needed again. Everything is durable. */
+    /** Gives back the open files until they are needed again. Everything is durable. */
     void rest() throws IOException {
-        gathered = NO_BUFFER;
         for (Segment segment : segments) {
             segment.file().rest(segment.fileName());
         }

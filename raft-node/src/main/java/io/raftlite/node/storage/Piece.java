@@ -59,7 +59,7 @@ record Piece(Place place, long offset, ByteBuffer bytes) {
     }
 
     /**
-     * Makes the pieces of one segment durable in its file. It writes them even if the file has them: after a failed flush,
+     * Makes the pieces of one segment durable in its file. It writes them even if the file may have them: after a failed flush,
      * the system may have bytes that never reach the disk.
      *
      * @return false if their directory is gone, or another one has its place
@@ -103,7 +103,7 @@ record Piece(Place place, long offset, ByteBuffer bytes) {
     }
 
     /** Pieces that follow each other take one write. */
-    private static void write(Disk.File file, List<Piece> pieces) throws IOException {
+    static void write(Disk.File file, List<Piece> pieces) throws IOException {
         int next = 0;
         while (next < pieces.size()) {
             int first = next++;

@@ -14,7 +14,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * Lets one flush serve the logs of all groups of a node.
  *
  * <pre>
- *   accounts   writes its records to its segment, without a flush ─┐
- *   orders     likewise                                           ─┴─ a copy of both goes here, and is flushed
+ *   accounts   has records for its segment ─┐
+ *   orders     likewise                    ─┴─ both go here, with one write and one fsync
  *
- *   later, and after a crash:   the copies are written to the segments, which are flushed; then the copies go
+ *   at a checkpoint, and after a crash:   the records are written to the segments, with an fsync each; then they go from here
  * </pre>
  *
  * <p>So each group keeps a directory like that of any node, and no group holds back the files of another. This is an ordinary
@@ -37,8 +39,11 @@ import org.slf4j.LoggerFactory;
  * <p>A piece may be settled at any time, and again, because the bytes at its place never change: they follow the durable part
  * of their log without a gap, and a log is opened only after its pieces are settled, so no recovery cuts them off.
  *
+ * <p>Until then the pieces are in memory too, so that a group can write them back before it uses its segment. The limit of
+ * the backlog bounds that memory for the whole node.
+ *
  * <p>It may always decline a piece, and does so when that is large, the disk is full, or too many are not settled. The group
- * then flushes its own file. Thread-safe.
+ * then writes its own file, with an fsync. Thread-safe.
  */
 final class SharedLog {
     /** A larger write has little to gain, and the other groups would wait for it. */
@@ -60,6 +65,7 @@ final class SharedLog {
     /** The pieces for one flush. */
     private static final class Batch {
         private final List<ByteBuffer> pieces = new ArrayList<>();
+        private long bytes;
         private final CompletableFuture<Boolean> isKept = new CompletableFuture<>();
     }
 
@@ -73,10 +79,15 @@ final class SharedLog {
     /** The batch that waits for its flush. */
     private @Nullable Batch open;
 
+    /** The pieces of each segment by offset, until they are durable there. Has its own lock, which no fsync holds. */
+    private final Map<Piece.Place, List<Piece>> unsettled = new LinkedHashMap<>();
+
+    /** The ids of the logs whose pieces were dropped. */
+    private final Set<Long> lostLogs = ConcurrentHashMap.newKeySet();
+
     /** Its lock guards the fields after it. */
     private final LogWriter writer;
 
-    private List<Entry> unsettled;
     private long durableIndex;
     private long settledIndex;
     /** The size of the entries after {@link #settledIndex}. */
@@ -100,8 +111,7 @@ final class SharedLog {
         this.writer = log.writer();
         this.durableIndex = log.state().lastIndex();
         this.settledIndex = log.state().base().index();
-        this.unsettled = writer.load(settledIndex + 1, Long.MAX_VALUE);
-        this.keptBytes = sizeBytes(unsettled);
+        remember(writer.load(settledIndex + 1, Long.MAX_VALUE));
         if (settledIndex > 0) {
             // A snapshot stays until it was opened.
             snapshots.open(log.state().base()).close();
@@ -110,12 +120,39 @@ final class SharedLog {
 
     /** Returns what keeps the records of a group. */
     LogWriter.Copy of(String group) {
-        return (segment, offset, records) ->
-                keep(new Piece(new Piece.Place(group, segment.logId(), segment.number()), offset, records));
+        return new LogWriter.Copy() {
+            @Override
+            public CompletableFuture<Boolean> keep(SegmentHeader segment, long offset, ByteBuffer records) {
+                return SharedLog.this.keep(new Piece(place(segment), offset, records));
+            }
+
+            @Override
+            public void writeBack(Segment segment, long offset) throws IOException {
+                Piece.write(segment.file(), unsettled(place(segment.header()), offset));
+            }
+
+            private Piece.Place place(SegmentHeader segment) {
+                return new Piece.Place(group, segment.logId(), segment.number());
+            }
+        };
+    }
+
+    private List<Piece> unsettled(Piece.Place place, long offset) {
+        synchronized (unsettled) {
+            List<Piece> pieces = unsettled.getOrDefault(place, List.of());
+            int first = pieces.size();
+            while (first > 0 && pieces.get(first - 1).offset() >= offset) {
+                first--;
+            }
+            return List.copyOf(pieces.subList(first, pieces.size()));
+        }
     }
 
     /** Completes when a piece is durable here; with false if it is declined. */
     private CompletableFuture<Boolean> keep(Piece piece) {
+        if (lostLogs.contains(piece.place().logId())) {
+            return CompletableFuture.failedFuture(new StorageException("the directory of the group is gone"));
+        }
         if (piece.bytes().remaining() > MAX_PIECE_BYTES) {
             return CompletableFuture.completedFuture(false);
         }
@@ -125,6 +162,10 @@ final class SharedLog {
             if (batch == null) {
                 return begin(encoded);
             }
+            if (batch.bytes >= settleBytes) {
+                return CompletableFuture.completedFuture(false);
+            }
+            batch.bytes += encoded.remaining();
             batch.pieces.add(encoded);
             return batch.isKept;
         }
@@ -179,11 +220,22 @@ final class SharedLog {
         }
         writer.append(new Ready.Persist(index, ONLY_TERM, 0, 0, entries));
         // Even if this flush finds no room: a later one may make them durable.
-        unsettled.addAll(entries);
-        keptBytes += sizeBytes(entries);
+        remember(entries);
         if (keptBytes >= settleBytes && !isDue) {
             isDue = true;
             due.run();
+        }
+    }
+
+    private void remember(List<Entry> entries) {
+        synchronized (unsettled) {
+            for (Entry entry : entries) {
+                Piece piece = Piece.decode(entry.payload());
+                List<Piece> pieces = unsettled.computeIfAbsent(piece.place(), place -> new ArrayList<>());
+                // The pieces of a segment share one place, which takes as much heap as a small record.
+                pieces.add(pieces.isEmpty() ? piece : new Piece(pieces.get(0).place(), piece.offset(), piece.bytes()));
+                keptBytes += entry.sizeBytes();
+            }
         }
     }
 
@@ -200,30 +252,24 @@ final class SharedLog {
         }
     }
 
-    private static long sizeBytes(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.sizeBytes();
-        }
-        return bytes;
-    }
-
     /**
      * Settles the pieces that are here, and drops them. Called by one thread at a time.
      *
      * @return why it has failed, for each group whose pieces stay until the next call
      */
     Map<String, IOException> settle() {
-        List<Entry> taken;
+        Map<Piece.Place, List<Piece>> taken = new LinkedHashMap<>();
         long upTo;
         long bytes;
         synchronized (writer) {
-            taken = List.copyOf(unsettled);
+            synchronized (unsettled) {
+                unsettled.forEach((place, pieces) -> taken.put(place, List.copyOf(pieces)));
+            }
             upTo = durableIndex;
             bytes = keptBytes;
         }
         Map<String, IOException> failures = new HashMap<>();
-        bySegment(taken).forEach((place, pieces) -> {
+        taken.forEach((place, pieces) -> {
             try {
                 settle(place, pieces);
             } catch (IOException failed) {
@@ -231,18 +277,8 @@ final class SharedLog {
                 failures.put(place.group(), failed);
             }
         });
-        List<Entry> left = new ArrayList<>();
-        if (!failures.isEmpty()) {
-            taken.stream()
-                    .filter(entry -> failures.containsKey(
-                            Piece.decode(entry.payload()).place().group()))
-                    .forEach(left::add);
-        }
-        boolean isDropped = failures.isEmpty() && drop(upTo);
-        synchronized (writer) {
-            left.addAll(unsettled.subList(taken.size(), unsettled.size()));
-            unsettled = left;
-            if (isDropped) {
+        if (failures.isEmpty() && drop(upTo)) {
+            synchronized (writer) {
                 keptBytes -= bytes;
                 isDue = false;
             }
@@ -253,17 +289,16 @@ final class SharedLog {
     private void settle(Piece.Place place, List<Piece> pieces) throws IOException {
         if (!Piece.settle(groups.directory(place.group()), place, pieces)) {
             logger.warn("{} [DISK] drops the last writes of {}, whose directory is gone", name, place.group());
+            lostLogs.add(place.logId());
             groups.lost(place);
         }
-    }
-
-    private static Map<Piece.Place, List<Piece>> bySegment(List<Entry> entries) {
-        Map<Piece.Place, List<Piece>> pieces = new LinkedHashMap<>();
-        for (Entry entry : entries) {
-            Piece piece = Piece.decode(entry.payload());
-            pieces.computeIfAbsent(piece.place(), place -> new ArrayList<>()).add(piece);
+        synchronized (unsettled) {
+            unsettled.computeIfPresent(
+                    place,
+                    (same, all) -> all.size() == pieces.size()
+                            ? null
+                            : new ArrayList<>(all.subList(pieces.size(), all.size())));
         }
-        return pieces;
     }
 
     /** Removes settled entries from the disk, and returns whether they are gone. */

@@ -47,6 +47,22 @@ class SharedLogTest {
             acknowledged = written.size();
         }
 
+        private void read() throws IOException {
+            int base = (int) log.writer().index().baseIndex();
+            assertThat(log.writer().load(base + 1L, Long.MAX_VALUE)).isEqualTo(written.subList(base, written.size()));
+        }
+
+        private void readOnFullDisk() throws IOException {
+            disk.setFullToWrites(true);
+            try {
+                read();
+            } catch (DiskFullException full) {
+                disk.setFullToWrites(false);
+                read();
+            }
+            disk.setFullToWrites(false);
+        }
+
         private void compact() throws IOException {
             if (acknowledged > 0) {
                 log.snapshots().save(new SnapshotMeta(new EntryId(acknowledged, 1), 0, 0, MEMBERS), out -> {});
@@ -69,9 +85,13 @@ class SharedLogTest {
             LogRecovery.create(disk, 1, SEGMENT_BYTES);
             for (String name : List.of("a", "b", "c")) {
                 groups.put(name, new Group());
-                LogRecovery.create(groups.get(name).disk, 2, SEGMENT_BYTES);
+                LogRecovery.create(groups.get(name).disk, logId(name), SEGMENT_BYTES);
             }
             start("the first start");
+        }
+
+        private static long logId(String group) {
+            return group.charAt(0);
         }
 
         private static LogRecovery.Result recover(Disk disk, long logId) throws IOException {
@@ -86,7 +106,7 @@ class SharedLogTest {
             assertThat(lost).as(place).isEmpty();
             for (Map.Entry<String, Group> named : groups.entrySet()) {
                 Group group = named.getValue();
-                group.log = recover(group.disk, 2);
+                group.log = recover(group.disk, logId(named.getKey()));
                 group.log.writer().copyTo(shared.of(named.getKey()));
                 RecoveredState found = group.log.state();
                 assertThat(found.lastIndex()).as(place).isBetween((long) group.acknowledged, (long)
@@ -165,6 +185,31 @@ class SharedLogTest {
                 .isZero();
         node.losePower();
         assertThat(group.log.state().lastIndex()).isOne();
+    }
+
+    @Test
+    void a_write_touches_no_file_of_its_group() throws IOException {
+        Node node = new Node();
+        FaultyDisk disk = node.groups.get("a").disk;
+        long before = disk.operations();
+
+        node.writeAll(100);
+        node.writeAll(100);
+
+        assertThat(disk.operations()).isEqualTo(before);
+    }
+
+    @Test
+    void a_group_whose_directory_is_gone_acknowledges_nothing_more() throws IOException {
+        Node node = new Node();
+        node.writeAll(100);
+        Group group = node.groups.get("b");
+        group.disk.delete(SegmentHeader.fileName(1));
+        node.shared.settle();
+
+        group.append(100);
+
+        assertThatThrownBy(group::sync).hasMessageContaining("directory of the group is gone");
     }
 
     @Test
@@ -272,8 +317,9 @@ class SharedLogTest {
                 FaultyDisk first = node.disks().get(random.nextInt(4));
                 first.crashAt(first.operations() + 1 + random.nextInt(150));
                 workUntilCrash(node, random);
-                node.disk.setFullToWrites(false);
-                node.disks().forEach(disk -> disk.crash(random));
+                node.disks().forEach(disk -> disk.setFullToWrites(false));
+                // After kill -9 the page cache stays.
+                node.disks().forEach(random.nextInt(3) == 0 ? FaultyDisk::restart : disk -> disk.crash(random));
                 node.start("seed " + seed + ", life " + life);
             }
         }
@@ -283,12 +329,14 @@ class SharedLogTest {
         try {
             for (int step = 0; step < 200; step++) {
                 Group group = List.copyOf(node.groups.values()).get(random.nextInt(3));
-                switch (random.nextInt(12)) {
+                switch (random.nextInt(14)) {
                     case 0 -> node.shared.settle();
                     case 1, 2 -> group.compact();
                     case 3 -> node.disk.setFullToWrites(random.nextInt(4) == 0);
                     case 4 -> group.append(random.nextInt(3_000));
                     case 5 -> group.sync();
+                    case 6 -> group.read();
+                    case 7 -> group.readOnFullDisk();
                     default -> node.writeAll(random.nextInt(400));
                 }
             }
