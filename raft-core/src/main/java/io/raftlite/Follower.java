@@ -95,6 +95,11 @@ final class Follower extends Role {
                 && now - contactNanos < server.config().electionTimeout().toNanos();
     }
 
+    @Override
+    boolean challengesLeader(long now) {
+        return challenge.isActive(now);
+    }
+
     /** Starts a new wait of one to two election timeouts. */
     void restartTimer(long now) {
         timeoutNanos = server.drawElectionTimeout();

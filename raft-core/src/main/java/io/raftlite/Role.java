@@ -54,6 +54,11 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
         return false;
     }
 
+    /** Returns whether this server wants its leader replaced; see {@link LeaderChallenge}. */
+    boolean challengesLeader(long now) {
+        return false;
+    }
+
     /** Proposes commands for the requests from {@code firstRequest} on; only a leader can. */
     void propose(long firstRequest, List<Proposal> commands) {
         if (!commands.isEmpty()) {

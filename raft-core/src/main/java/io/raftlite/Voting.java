@@ -163,7 +163,7 @@ final class Voting {
         long now = server.now();
         NodeId sender = request.envelope().from();
         boolean granted = request.term() > server.term()
-                && request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId())
+                && (request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now))
                 && server.outbox().isTermDurable()
                 && !isLoyal(sender, now);
         server.narrator()
@@ -177,6 +177,15 @@ final class Voting {
                 .sendNow(new PreVoteResponse(
                         server.envelopes().answer(request.envelope()), server.term(), granted, removedAt(sender)));
         return granted;
+    }
+
+    /**
+     * Returns whether a voter gets a pre-vote whatever its log, because this server wants the leader replaced too. While a busy
+     * leader replicates, each log is outdated before its request arrives, so nobody would get one. The sender may lose its
+     * election, but its term stops the logs from growing, and then the longest can win.
+     */
+    private boolean sharesChallenge(NodeId sender, long now) {
+        return server.role().challengesLeader(now) && server.configuration().isVoter(sender);
     }
 
     private EntryId removedAt(NodeId sender) {

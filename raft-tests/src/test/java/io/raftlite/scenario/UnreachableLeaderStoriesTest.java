@@ -8,9 +8,11 @@ import static io.raftlite.scenario.Story.number;
 import static io.raftlite.scenario.Story.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
+import io.raftlite.sim.Faults;
 import io.raftlite.sim.Registers;
 import io.raftlite.sim.SimServer;
 import io.raftlite.sim.Simulation;
@@ -58,6 +60,51 @@ class UnreachableLeaderStoriesTest {
         assertThat(next.id()).isNotEqualTo(A);
         assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
         cluster.awaitCalm();
+    }
+
+    /** A still gets commands, from its own program or on open connections, so each log is outdated when it is compared. */
+    @ParameterizedTest(name = "{0} servers, seed {1}")
+    @CsvSource({"3, 0", "3, 1", "3, 2", "3, 3", "5, 0", "5, 1"})
+    void a_busy_leader_is_replaced_too(int size, long seed) {
+        Simulation cluster = ledByA(Simulation.of(size).seed(seed));
+        cluster.faults(Faults.NONE.withDelay(millis(20), millis(22)));
+        SimServer busy = cluster.server("A");
+
+        for (int time = 0; time < 4_000 && cluster.leader().orElse(busy) == busy; time += 5) {
+            var unused = busy.submit(Registers.add("x", 1));
+            if (time % 250 == 0) {
+                cluster.servers().forEach(server -> server.unreachable(A));
+            }
+            cluster.run(millis(5));
+        }
+
+        assertThat(cluster.leader().orElse(busy).id()).isNotEqualTo(A);
+        cluster.awaitCalm();
+    }
+
+    /** The pre-vote ignores the log of B, but the vote must not. */
+    @Test
+    void a_challenger_that_lacks_a_committed_entry_is_not_elected() {
+        Simulation cluster = ledByA(Simulation.of(3));
+        long term = cluster.server("A").status().term();
+        cluster.network()
+                .drop(message -> message instanceof Message.AppendRequest append
+                        && append.term() == term
+                        && append.envelope().to().equals(NodeId.of("B")));
+        write(cluster, "set x 2");
+        cluster.network().partition(ids("A"), ids("B", "C"));
+        cluster.network().cut(NodeId.of("C"), NodeId.of("B"));
+        cluster.server("C").unreachable(A);
+        cluster.run(millis(10));
+        cluster.network().heal(NodeId.of("C"), NodeId.of("B"));
+
+        cluster.server("B").unreachable(A);
+        cluster.run(millis(20));
+
+        assertThat(cluster.server("B").status().term()).isEqualTo(term + 1);
+        assertThat(cluster.server("B").isLeader()).isFalse();
+        cluster.awaitUntil("C leads", cluster.server("C")::isLeader);
+        assertThat(number(write(cluster, "add x 1"))).isEqualTo(3);
     }
 
     @ParameterizedTest(name = "{1} of {0}")
