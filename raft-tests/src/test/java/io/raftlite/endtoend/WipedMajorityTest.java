@@ -22,7 +22,10 @@ class WipedMajorityTest {
             List<RunningProcess> empty = List.of(cluster.start("A"), cluster.start("B"));
 
             for (RunningProcess node : empty) {
-                node.awaitLine("its reason", line -> line.contains("does not found a new cluster"));
+                node.awaitLine(
+                        "its reason",
+                        line -> line.contains("does not found a new cluster")
+                                && line.contains("stop the empty nodes first"));
             }
             assertThat(cluster.submit("A", "SET new=1").statusCode()).isEqualTo(503);
             assertThat(loss.number("A", "lastLogIndex")).isZero();

@@ -105,8 +105,9 @@ final class FoundingGate implements Inbox {
             isWarned = true;
             logger.warn(
                     "{} [MEMBER] has an empty log, and does not found a new cluster, because {} has committed data; if a"
-                            + " majority has lost its data, run 'raft-node recover' on the members that have it; to give"
-                            + " the data up, start these on empty directories too",
+                            + " majority has lost its data, stop the empty nodes first, or they found one as soon as the"
+                            + " others stop; then run 'raft-node recover' on the members that have the data; to give it"
+                            + " up, start these on empty directories too",
                     self,
                     withData);
         }
