@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
@@ -20,6 +21,7 @@ import org.slf4j.MarkerFactory;
 /**
  * Logs every committed entry in a {@code [COMMIT]} line: one line each up to a hundred per second, beyond that one line
  * with a range for each tenth of a second. So every index is logged, and the log of a busy node stays readable.
+ * Replicas that share a log also share a {@link CommitLogLimit}.
  *
  * <p>The lines have the beginning of a command's text. They have its size instead if the replica hides commands, or if the
  * log's configuration denies the marker {@code COMMAND_TEXT}.
@@ -43,6 +45,7 @@ final class CommitNarrator {
     private final boolean hidesCommands;
     private final Clock clock;
     private final Supplier<Status> status;
+    private @Nullable CommitLogLimit shared;
     private long secondStartNanos;
     private int linesThisSecond;
     private long rangeFirst = NOTHING;
@@ -57,6 +60,10 @@ final class CommitNarrator {
         this.secondStartNanos = clock.nanoTime();
     }
 
+    void share(CommitLogLimit limit) {
+        shared = limit;
+    }
+
     /** Logs contiguous entries that follow the previous ones. */
     void committed(List<Entry> entries) {
         if (!logger.isInfoEnabled(MARKER)) {
@@ -68,6 +75,9 @@ final class CommitNarrator {
             linesThisSecond = 0;
         }
         int alone = rangeFirst == NOTHING ? Math.min(LINES_PER_SECOND - linesThisSecond, entries.size()) : 0;
+        if (shared != null && alone > 0) {
+            alone = shared.takeLines(alone);
+        }
         linesThisSecond += alone;
         for (Entry entry : entries.subList(0, alone)) {
             tell("index=" + entry.index() + " term=" + entry.term() + " " + text(entry));
@@ -80,19 +90,24 @@ final class CommitNarrator {
 
     /** Logs that a snapshot replaced everything up to its index. */
     void installed(SnapshotMeta snapshot) {
-        if (rangeFirst != NOTHING) {
-            tick(rangeDeadlineNanos);
-        }
+        flush();
         if (logger.isInfoEnabled(MARKER)) {
             tell("up to index=" + snapshot.index() + " term=" + snapshot.last().term()
                     + " by a snapshot of the leader");
         }
     }
 
+    /** Logs the collected range at once. */
+    void flush() {
+        if (rangeFirst != NOTHING) {
+            tick(rangeDeadlineNanos);
+        }
+    }
+
     private void gather(long first, long last, long now) {
         if (rangeFirst == NOTHING) {
             rangeFirst = first;
-            rangeDeadlineNanos = now + RANGE_NANOS;
+            rangeDeadlineNanos = now + Math.max(RANGE_NANOS, shared == null ? 0 : shared.reserveRange());
         }
         rangeLast = last;
     }

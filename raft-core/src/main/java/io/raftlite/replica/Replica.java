@@ -165,6 +165,11 @@ public final class Replica {
         calls.run(() -> this.keys.limit(keys));
     }
 
+    /** Logs {@code [COMMIT]} lines only as far as {@code limit} allows, which other replicas of the process share. */
+    public void limitCommitLog(CommitLogLimit limit) {
+        calls.run(() -> commits.share(limit));
+    }
+
     /** Keeps indexes from being used by commands; see {@link Raft#skip}. */
     public void skip(long index) {
         calls.run(() -> raft.skip(index));
@@ -528,7 +533,10 @@ public final class Replica {
 
     /** Ends every open request with {@link RaftException.NodeStopped}, and refuses new ones. */
     public void stop(String reason) {
-        calls.run(() -> halt(new IllegalStateException(reason)));
+        calls.run(() -> {
+            halt(new IllegalStateException(reason));
+            commits.flush();
+        });
         flush();
     }
 

@@ -44,6 +44,28 @@ class CommitNarratorTest {
     }
 
     @Test
+    void entries_beyond_a_shared_limit_are_logged_as_a_range_when_that_allows_it() {
+        narrator.share(new CommitLogLimit() {
+            @Override
+            public int takeLines(int entries) {
+                return 1;
+            }
+
+            @Override
+            public long reserveRange() {
+                return 2_000_000_000;
+            }
+        });
+
+        narrator.committed(entries(1, 3));
+        narrator.tick(1_999_999_999);
+        assertThat(events.list).hasSize(1);
+
+        narrator.tick(2_000_000_000);
+        assertThat(events.list.get(1).getFormattedMessage()).endsWith("index=2..3 (2 entries)");
+    }
+
+    @Test
     void short_text_is_told_whole() {
         assertThat(told("SET x=100")).isEqualTo("SET x=100");
         assertThat(told("v".repeat(80))).isEqualTo("v".repeat(80));

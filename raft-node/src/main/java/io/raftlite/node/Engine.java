@@ -125,6 +125,7 @@ final class Engine {
                 machine,
                 new Replica.Workers(loop, threads.applier(), this::complete));
         directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
+        host.ifPresent(port -> replica.limitCommitLog(port.commitLines().forGroup()));
         this.watch = new StatusWatch(replica.status(), background());
         first[0] = watch;
         publish(watch, replica.status());

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param workers run the state machines, and write the logs
  * @param background runs tasks that may block
  * @param callbacks runs the callbacks of the application
+ * @param commitLines limits the log lines of all groups
  */
 record GroupHost(
         NodeSecurity security,
@@ -32,7 +33,8 @@ record GroupHost(
         List<RoundLoop> loops,
         SharedThreads workers,
         Executor background,
-        Executor callbacks)
+        Executor callbacks,
+        CommitLines commitLines)
         implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
 
@@ -57,7 +59,8 @@ record GroupHost(
                 loops,
                 workers,
                 new CallbackThreads("raft-task-" + name),
-                new CallbackThreads("raft-callback-" + name));
+                new CallbackThreads("raft-callback-" + name),
+                new CommitLines(System::nanoTime));
     }
 
     private static Optional<GroupsDirectory> open(NodeConfig config) throws NodeException {
