@@ -1,7 +1,5 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.Configuration;
-import io.raftlite.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,14 +38,13 @@ public final class GroupsDirectory implements AutoCloseable {
 
     private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
     private static final String GROUPS = "groups";
-    private static final String SHARED = "shared-log";
+    private static final String SHARED = SharedLog.NAME;
     private static final String MARK = "needs-shared-log-";
     /** Before the id of a log whose directory was gone when the shared log had something for it. */
     private static final String LOST = "lost-";
     /** No group can have this name. */
     private static final String DELETED = ".deleted";
 
-    private static final Birth BIRTH = new Birth(SHARED, SHARED, NodeId.of(SHARED), Configuration.EMPTY);
     private static final long SETTLE_BYTES = 8 << 20;
     private static final Duration TIDY_PAUSE = Duration.ofSeconds(10);
     private static final long TAIL_BYTES = 64 << 10;
@@ -103,7 +100,7 @@ public final class GroupsDirectory implements AutoCloseable {
 
     /** @param pause how often the shared log is settled at the least, and quiet logs close their files */
     static GroupsDirectory open(Path data, String name, Duration pause) throws StorageException {
-        DataDirectory shared = DataDirectory.open(data.resolve(SHARED), BIRTH, name, 1);
+        DataDirectory shared = DataDirectory.open(data.resolve(SHARED), SharedLog.BIRTH, name, 1);
         try {
             try {
                 return new GroupsDirectory(data, name, shared, pause);

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -43,6 +45,11 @@ final class LogRecovery {
 
     private final Disk disk;
     private final long logId;
+    /** {@link Checkpoint#NONE} unless this is the shared log. */
+    private final Checkpoint checkpoint;
+    /** The last one first: after a crash between two, no old record may follow one that installs the checkpoint. */
+    private final Deque<LogWriter.Step> repairs = new ArrayDeque<>(0);
+
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
@@ -55,9 +62,11 @@ final class LogRecovery {
     private long records;
     private LogTail logTail = new LogTail(0, 0, 0, false);
     private Optional<OfflineData.Torn> torn = Optional.empty();
+    private Optional<String> repaired = Optional.empty();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    private LogRecovery(Disk disk, long logId) {
+    private LogRecovery(Disk disk, long logId, Checkpoint checkpoint) {
+        this.checkpoint = checkpoint;
         this.disk = disk;
         this.logId = logId;
     }
@@ -67,6 +76,7 @@ final class LogRecovery {
      *
      * @param lost the last entry that members may have had who were lost; {@link EntryId#ZERO} if none were
      * @param torn the removed tail, with a warning
+     * @param repaired describes damage that has lost nothing, with a warning
      * @param warnings messages for the operator
      */
     record Result(
@@ -75,6 +85,7 @@ final class LogRecovery {
             SnapshotFiles snapshots,
             EntryId lost,
             Optional<OfflineData.Torn> torn,
+            Optional<String> repaired,
             List<String> warnings) {
         Result {
             warnings = List.copyOf(warnings);
@@ -99,7 +110,9 @@ final class LogRecovery {
     /** Recovers the log of a directory. */
     static Result recover(Disk disk, IdentityFile identity, long segmentBytes, long tailBytes, Executor reserver)
             throws IOException {
-        LogRecovery recovery = new LogRecovery(disk, identity.incarnation());
+        boolean isShared = identity.birth().cluster().equals(SharedLog.BIRTH.cluster());
+        LogRecovery recovery =
+                new LogRecovery(disk, identity.incarnation(), isShared ? Checkpoint.read(disk) : Checkpoint.NONE);
         try {
             recovery.readAll();
             BaseChoice choice = new BaseChoice(
@@ -108,6 +121,7 @@ final class LogRecovery {
             recovery.warnings.addAll(choice.warnings());
             // In this order, because unfinished files may use the space that the tail needs.
             recovery.settleNames();
+            recovery.repair();
             recovery.settleTail();
             LogWriter writer = new LogWriter(
                     disk,
@@ -127,7 +141,7 @@ final class LogRecovery {
                 snapshots.installed(base.last());
                 snapshots.deleteUnneeded();
             }
-            return new Result(state, writer, snapshots, lost, recovery.torn, recovery.warnings);
+            return new Result(state, writer, snapshots, lost, recovery.torn, recovery.repaired, recovery.warnings);
         } catch (IOException | RuntimeException failure) {
             for (Segment segment : recovery.segments) {
                 segment.file().close();
@@ -178,10 +192,11 @@ final class LogRecovery {
         for (int i = 0; i < segments.size(); i++) {
             boolean last = i == segments.size() - 1;
             Segment segment = segments.get(i);
-            int offset = readRecords(segment);
+            long end = last ? Long.MAX_VALUE : segments.get(i + 1).header().startPosition();
+            int offset = readRecords(segment, Math.min(end, checkpoint.position()));
             if (last) {
                 readTail(segment, offset);
-            } else if (segments.get(i + 1).header().startPosition() != position) {
+            } else if (end != position) {
                 throw corrupt(segment, offset);
             }
         }
@@ -223,11 +238,11 @@ final class LogRecovery {
         }
     }
 
-    /** Reads the intact records of a segment, and returns the offset of their end. */
-    private int readRecords(Segment segment) throws IOException {
+    /** Reads the intact records of a segment, and returns the offset of their end. Those up to a position are not needed. */
+    private int readRecords(Segment segment, long unneeded) throws IOException {
         read(segment);
         int offset = SegmentHeader.BYTES;
-        while (RecordFormat.isRecord(buffer, offset, position)) {
+        while (covers(segment, offset, unneeded) || RecordFormat.isRecord(buffer, offset, position)) {
             replay(segment, offset);
             durable = Math.max(durable, RecordFormat.durable(buffer, offset));
             records++;
@@ -236,6 +251,32 @@ final class LogRecovery {
             position += size;
         }
         return offset;
+    }
+
+    /** Covers what is not needed of a segment, from the first damage of the log on; so far only in the buffer. */
+    private boolean covers(Segment segment, int offset, long unneeded) {
+        if (position >= unneeded
+                || segment.offset(unneeded) > segment.sizeBytes()
+                || (repairs.isEmpty() && RecordFormat.isRecord(buffer, offset, position))) {
+            return false;
+        }
+        if (repairs.isEmpty()) {
+            repaired = Optional.of(segment.fileName() + " is damaged at offset " + offset
+                    + ", before the checkpoint: nothing is lost, and a start repairs it; check the disk");
+        }
+        ByteBuffer changed = checkpoint.cover(buffer, offset, position, unneeded);
+        repairs.push(() -> {
+            segment.file().write(offset, changed);
+            segment.file().force();
+        });
+        return true;
+    }
+
+    private void repair() throws IOException {
+        repaired.ifPresent(warnings::add);
+        for (LogWriter.Step repair : repairs) {
+            repair.run();
+        }
     }
 
     private void read(Segment segment) throws IOException {

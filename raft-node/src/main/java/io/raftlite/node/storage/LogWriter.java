@@ -115,6 +115,10 @@ final class LogWriter implements AutoCloseable {
         copy = place;
     }
 
+    long durablePosition() {
+        return durablePosition;
+    }
+
     EntryIndex index() {
         return index;
     }

@@ -233,6 +233,7 @@ public final class OfflineData implements AutoCloseable {
     public List<String> damage() {
         List<String> sentences = new ArrayList<>();
         refusal.ifPresent(sentences::add);
+        found.flatMap(LogRecovery.Result::repaired).ifPresent(sentences::add);
         segments.forEach(segment -> segment.damage().ifPresent(sentences::add));
         snapshots.forEach(snapshot -> snapshot.damage().ifPresent(sentences::add));
         return sentences.stream().distinct().toList();

@@ -80,12 +80,16 @@ final class RecordFormat {
         });
         out.putInt(persist.entries().size());
         Entry.encodeAll(persist.entries(), out);
-        int end = out.position();
-        out.putInt(start, end - start - HEADER_BYTES);
-        out.putInt(start + 4, crc(out, start + 8, end));
+        seal(out, start, out.position());
         while (out.position() % ALIGNMENT != start % ALIGNMENT) {
             out.put((byte) 0);
         }
+    }
+
+    /** Sets length and checksum of the record from {@code start} up to {@code end}. */
+    static void seal(ByteBuffer out, int start, int end) {
+        out.putInt(start, end - start - HEADER_BYTES);
+        out.putInt(start + 4, crc(out, start + 8, end));
     }
 
     /** Appends an end mark, after which the log has nothing. */

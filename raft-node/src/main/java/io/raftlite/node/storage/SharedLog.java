@@ -6,7 +6,6 @@ import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.NodeId;
 import io.raftlite.Ready;
-import io.raftlite.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>So each group keeps a directory like that of any node, and no group holds back the files of another. This is an ordinary
- * log itself: each entry is a {@link Piece}, and an empty snapshot says up to which one all are <em>settled</em>, which means
+ * log itself: each entry is a {@link Piece}, and a {@link Checkpoint} says up to which one all are <em>settled</em>, which means
  * durable in their own files.
  *
  * <p>A piece may be settled at any time, and again, because the bytes at its place never change: they follow the durable part
@@ -49,8 +48,11 @@ final class SharedLog {
     /** A larger write has little to gain, and the other groups would wait for it. */
     static final int MAX_PIECE_BYTES = 64 << 10;
 
+    static final String NAME = "shared-log";
+    static final Birth BIRTH = new Birth(NAME, NAME, NodeId.of(NAME), Configuration.EMPTY);
+    static final HardState ONLY_TERM = new HardState(1, NodeId.NONE);
+
     private static final Logger logger = LoggerFactory.getLogger(WriteAheadLog.class);
-    private static final HardState ONLY_TERM = new HardState(1, NodeId.NONE);
     /** It takes no pieces while it has so many times the bytes at which they should be settled. */
     private static final int MAX_BACKLOG = 4;
 
@@ -88,7 +90,9 @@ final class SharedLog {
     /** Its lock guards the fields after it. */
     private final LogWriter writer;
 
-    private long durableIndex;
+    /** The end of the last batch whose fsync has succeeded. */
+    private Checkpoint durable;
+
     private long settledIndex;
     /** The size of the entries after {@link #settledIndex}. */
     private long keptBytes;
@@ -109,9 +113,11 @@ final class SharedLog {
         this.due = due;
         this.flusher = flusher;
         this.writer = log.writer();
-        this.durableIndex = log.state().lastIndex();
+        this.durable = new Checkpoint(log.state().lastIndex(), writer.durablePosition());
         this.settledIndex = log.state().base().index();
         remember(writer.load(settledIndex + 1, Long.MAX_VALUE));
+        // The log would grow up to such a snapshot, which would then stand for pieces that are not settled.
+        snapshots.deleteAfter(settledIndex);
         if (settledIndex > 0) {
             // A snapshot stays until it was opened.
             snapshots.open(log.state().base()).close();
@@ -207,7 +213,7 @@ final class SharedLog {
             return hasRoomFor(() -> {
                 append(pieces);
                 writer.sync();
-                durableIndex = writer.index().lastIndex();
+                durable = new Checkpoint(writer.index().lastIndex(), writer.durablePosition());
             });
         }
     }
@@ -259,13 +265,13 @@ final class SharedLog {
      */
     Map<String, IOException> settle() {
         Map<Piece.Place, List<Piece>> taken = new LinkedHashMap<>();
-        long upTo;
+        Checkpoint upTo;
         long bytes;
         synchronized (writer) {
             synchronized (unsettled) {
                 unsettled.forEach((place, pieces) -> taken.put(place, List.copyOf(pieces)));
             }
-            upTo = durableIndex;
+            upTo = durable;
             bytes = keptBytes;
         }
         Map<String, IOException> failures = new HashMap<>();
@@ -302,15 +308,14 @@ final class SharedLog {
     }
 
     /** Removes settled entries from the disk, and returns whether they are gone. */
-    private boolean drop(long upTo) {
+    private boolean drop(Checkpoint upTo) {
         try {
-            if (upTo > settledIndex) {
-                snapshots.save(
-                        new SnapshotMeta(new EntryId(upTo, ONLY_TERM.term()), 0, 0, Configuration.EMPTY), out -> {});
-                settledIndex = upTo;
+            if (upTo.index() > settledIndex) {
+                upTo.save(snapshots);
+                settledIndex = upTo.index();
             }
             synchronized (writer) {
-                return failure == null && hasRoomFor(() -> writer.compact(upTo));
+                return failure == null && hasRoomFor(() -> writer.compact(upTo.index()));
             }
         } catch (IOException failed) {
             logger.warn("{} [DISK] cannot shorten the shared log of the groups: {}", name, failed.toString());

@@ -154,6 +154,16 @@ public final class SnapshotFiles {
         }
     }
 
+    /** Deletes the snapshots beyond an index, durably. */
+    void deleteAfter(long index) throws IOException {
+        for (EntryId last : lasts(disk)) {
+            if (last.index() > index) {
+                disk.delete(SnapshotFormat.fileName(last));
+                disk.forceDirectory();
+            }
+        }
+    }
+
     /** Returns the last entries of a directory's snapshots, from the names of the files, the oldest first. */
     static List<EntryId> lasts(Disk disk) throws IOException {
         List<EntryId> lasts = new ArrayList<>();

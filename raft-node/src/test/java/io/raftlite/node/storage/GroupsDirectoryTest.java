@@ -151,6 +151,29 @@ class GroupsDirectoryTest {
     }
 
     @Test
+    void damage_in_a_checkpointed_record_is_reported_and_repaired() throws IOException {
+        Path data = afterPowerLoss();
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+            orders(node).close();
+        }
+        Path shared = data.resolve("shared-log");
+        try (FileChannel file = FileChannel.open(shared.resolve(SegmentHeader.fileName(1)), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(32), SegmentHeader.BYTES);
+        }
+
+        try (OfflineData damaged = OfflineData.open(shared)) {
+            assertThat(damaged.damage()).singleElement().asString().contains("offset 64");
+        }
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A");
+                DataDirectory group = orders(node)) {
+            assertThat(group.log().recovered().tail()).containsExactly(ENTRY);
+        }
+        try (OfflineData repaired = OfflineData.open(shared)) {
+            assertThat(repaired.damage()).isEmpty();
+        }
+    }
+
+    @Test
     void a_damaged_group_stays_as_it_was() throws IOException {
         try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
             orders(node).close();

@@ -79,6 +79,7 @@ class SharedLogTest {
         private final List<String> lost = new ArrayList<>();
         private boolean gathers;
         private SharedLog shared;
+        private LogWriter writer;
         private int dues;
 
         private Node() throws IOException {
@@ -98,10 +99,32 @@ class SharedLogTest {
             return LogRecovery.recover(disk, logId, MEMBERS, SEGMENT_BYTES, Long.MAX_VALUE / 2, Runnable::run);
         }
 
+        private LogRecovery.Result recoverShared() throws IOException {
+            return LogRecovery.recover(disk, new IdentityFile(SharedLog.BIRTH, 1), SEGMENT_BYTES, 1, Runnable::run);
+        }
+
+        /** Damages the shared log from one position up to another. */
+        private void damage(long from, long to) throws IOException {
+            for (String name :
+                    disk.list().stream().filter(SegmentHeader::isFileName).toList()) {
+                byte[] bytes = disk.contents(name);
+                long start = SegmentHeader.decode(name, ByteBuffer.wrap(bytes)).startPosition();
+                for (long at = Math.max(from, start);
+                        at < to && at - start + SegmentHeader.BYTES < bytes.length;
+                        at++) {
+                    int offset = (int) (at - start + SegmentHeader.BYTES);
+                    disk.open(name).write(offset, ByteBuffer.wrap(new byte[] {(byte) ~bytes[offset]}));
+                }
+                disk.open(name).force();
+            }
+        }
+
         private void start(String place) throws IOException {
             gathers = false;
             flushes.clear();
-            shared = new SharedLog("A", recover(disk, 1), this, this::flush, SETTLE_BYTES, () -> dues++);
+            LogRecovery.Result log = recoverShared();
+            writer = log.writer();
+            shared = new SharedLog("A", log, this, this::flush, SETTLE_BYTES, () -> dues++);
             assertThat(shared.settle()).as(place).isEmpty();
             assertThat(lost).as(place).isEmpty();
             for (Map.Entry<String, Group> named : groups.entrySet()) {
@@ -163,6 +186,33 @@ class SharedLogTest {
             List<FaultyDisk> disks = new ArrayList<>(List.of(disk));
             groups.values().forEach(group -> disks.add(group.disk));
             return disks;
+        }
+
+        private void checkpointWithoutCompaction() throws IOException {
+            Map<String, byte[]> segments = new TreeMap<>();
+            disk.list().stream()
+                    .filter(SegmentHeader::isFileName)
+                    .forEach(name -> segments.put(name, disk.contents(name).clone()));
+            shared.settle();
+            for (Map.Entry<String, byte[]> segment : segments.entrySet()) {
+                if (!disk.list().contains(segment.getKey())) {
+                    Disk.File file = disk.reserve(segment.getKey(), SEGMENT_BYTES);
+                    file.write(0, ByteBuffer.wrap(segment.getValue()));
+                    file.force();
+                }
+            }
+            disk.forceDirectory();
+        }
+
+        private void crashDuringRecovery(Random random) throws IOException {
+            disks().forEach(FaultyDisk::cut);
+            disk.crashAt(disk.operations() + 1 + random.nextInt(10));
+            try {
+                recoverShared();
+            } catch (FaultyDisk.CrashedException crashed) {
+                // The next start begins again.
+            }
+            disk.crash(random);
         }
 
         private void losePower() throws IOException {
@@ -270,6 +320,64 @@ class SharedLogTest {
 
         assertThat(node.shared.settle()).containsOnlyKeys("b");
         assertThat(node.shared.settle()).isEmpty();
+
+        node.losePower();
+    }
+
+    @Test
+    void damage_before_the_checkpoint_loses_nothing() throws IOException {
+        for (int seed = 1; seed <= 200; seed++) {
+            Random random = new Random(seed);
+            Node node = new Node();
+            for (int life = 1; life <= 3; life++) {
+                for (int round = random.nextInt(8); round >= 0; round--) {
+                    node.writeAll(random.nextInt(100));
+                }
+                long checkpoint = node.writer.durablePosition();
+                if (random.nextBoolean()) {
+                    node.checkpointWithoutCompaction();
+                } else {
+                    node.shared.settle();
+                }
+                for (int round = random.nextInt(3); round > 0; round--) {
+                    node.writeAll(random.nextInt(100));
+                }
+                long from = random.nextLong(Math.max(0, checkpoint - 3_000), checkpoint);
+                node.damage(from, Math.min(checkpoint, from + 1 + random.nextInt(2) * random.nextInt(3_000)));
+                node.crashDuringRecovery(random);
+
+                node.start("seed " + seed + ", life " + life);
+            }
+            // The repair is on the disk, where a release that knows no checkpoints reads it.
+            node.disk.cut();
+            Node.recover(node.disk, 1);
+        }
+    }
+
+    @Test
+    void damage_after_the_checkpoint_is_refused() throws IOException {
+        Node node = new Node();
+        node.writeAll(10);
+        node.shared.settle();
+        long checkpoint = node.writer.durablePosition();
+        node.writeAll(10);
+        node.writeAll(10);
+
+        node.damage(checkpoint - 1, checkpoint + 1);
+
+        byte[] before = node.disk.contents(SegmentHeader.fileName(1)).clone();
+        assertThatThrownBy(node::losePower).hasMessageContaining("corrupt at offset " + (checkpoint + 64));
+        assertThat(node.disk.contents(SegmentHeader.fileName(1))).isEqualTo(before);
+    }
+
+    @Test
+    void a_checkpoint_of_release_1_1_beyond_the_log_covers_no_later_write() throws IOException {
+        Node node = new Node();
+        node.writeAll(10);
+        node.recoverShared().snapshots().save(new SnapshotMeta(new EntryId(6, 1), 0, 0, MEMBERS), out -> {});
+        node.losePower();
+
+        node.writeAll(10);
 
         node.losePower();
     }
