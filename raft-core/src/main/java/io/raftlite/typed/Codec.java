@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the values of a type into bytes, and back.
+ * Turns the values of a type into bytes, and back. Equal values have equal bytes on every machine.
  *
  * <p>The type is one of these, with components that are too:
  *
@@ -27,10 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a {@code SortedSet}, {@code NavigableSet}, {@code SortedMap} or {@code NavigableMap} in the natural order.
  * </ul>
  *
- * <p>Collections that were read may be changed. A set or map with a defined order, such as a {@code LinkedHashSet} or a {@code
- * TreeMap}, is read in that order; it sorts later elements only if its declared type is sorted. One without, such as a {@code
- * HashMap} or {@code Set.of}, is read in an order that depends only on its elements. Equal values with equal orders have equal
- * bytes on every machine; see also {@link #canonical}.
+ * <p>Collections that were read may be changed. Sets and maps then have an order that depends only on their elements, unless
+ * their declared type is sorted; {@link #forSnapshots} keeps their order.
  *
  * <p>A later version of the type may add components at the end of its records, and records to its sealed interfaces. A new
  * component is 0, false, an empty text, an empty collection or an empty {@code Optional} in bytes from before. While it is
@@ -65,11 +63,12 @@ public final class Codec<T> {
     }
 
     /**
-     * Returns a codec that gives equal values equal bytes, whatever the order of their sets and maps, which is lost. Use it
-     * for bytes that are compared or hashed.
+     * Returns a codec for the snapshots of a state machine, which keeps the order of sets and maps that have one, such as a
+     * {@code LinkedHashSet}. Equal values may then have different bytes, so use the codec of {@link #of} in {@link
+     * io.raftlite.replica.Snapshot#writeCanonicalTo}.
      */
-    public Codec<T> canonical() {
-        return new Codec<>(type, Purpose.COMPARISON, null);
+    public Codec<T> forSnapshots() {
+        return new Codec<>(type, Purpose.SNAPSHOT, null);
     }
 
     /**

@@ -62,7 +62,7 @@ final class Ordering {
             return false;
         }
         checkSorting(group);
-        return isOrdered(group);
+        return purpose == Purpose.SNAPSHOT && isOrdered(group);
     }
 
     /** Returns whether the iteration order of a set or map is defined, and so the same in every process. */

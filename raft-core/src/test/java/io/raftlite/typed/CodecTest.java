@@ -120,7 +120,7 @@ class CodecTest {
     }
 
     @Test
-    void equal_maps_and_sets_have_equal_canonical_bytes_whatever_their_order() {
+    void equal_maps_and_sets_have_equal_bytes_whatever_their_order() {
         List<String> names = List.of("c", "bob", "a", "ann", "B");
         Map<String, List<Long>> map = new LinkedHashMap<>();
         names.forEach(name -> map.put(name, List.of()));
@@ -132,26 +132,28 @@ class CodecTest {
                 new Groups(List.of(), new TreeSet<>(names), new TreeMap<>(map), Optional.empty(), Optional.empty()),
                 new Groups(List.of(), Set.copyOf(names), sorted, Optional.empty(), Optional.empty()),
                 copy(Groups.class, groups))) {
-            assertThat(Codec.of(Groups.class).canonical().encode(equal))
-                    .isEqualTo(Codec.of(Groups.class).canonical().encode(groups));
+            assertThat(Codec.of(Groups.class).encode(equal))
+                    .isEqualTo(Codec.of(Groups.class).encode(groups));
         }
     }
 
     private record Names(Set<String> set, Map<String, Integer> map) {}
 
     @Test
-    void sets_and_maps_with_an_order_keep_it() {
+    void sets_and_maps_with_an_order_keep_it_in_snapshots() {
         List<String> names = List.of("c", "bob", "a", "ann", "B");
         Map<String, Integer> map = new LinkedHashMap<>();
         names.forEach(name -> map.put(name, 0));
 
-        Names read = copy(Names.class, new Names(new TreeSet<>(names), Collections.unmodifiableMap(map)));
+        Codec<Names> codec = Codec.of(Names.class).forSnapshots();
+
+        Names read = codec.decode(codec.encode(new Names(new TreeSet<>(names), Collections.unmodifiableMap(map))));
 
         assertThat(read.set()).containsExactly("B", "a", "ann", "bob", "c");
         assertThat(read.map().keySet()).containsExactlyElementsOf(names);
     }
 
-    /** Their order may differ between two processes, which must repeat a command with the same bytes. */
+    /** Their order may differ between two processes, whose snapshots are compared by the test kit. */
     @Test
     void sets_and_maps_without_an_order_have_canonical_bytes() {
         Map<String, Integer> map = Map.of("c", 0, "bob", 0, "a", 0, "ann", 0, "B", 0);
@@ -160,7 +162,7 @@ class CodecTest {
         for (Names names : List.of(
                 new Names(Set.copyOf(map.keySet()), map),
                 new Names(new HashSet<>(map.keySet()), Collections.unmodifiableMap(new HashMap<>(map))))) {
-            assertThat(codec.encode(names)).isEqualTo(codec.canonical().encode(names));
+            assertThat(codec.forSnapshots().encode(names)).isEqualTo(codec.encode(names));
         }
     }
 

@@ -17,9 +17,13 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +46,8 @@ class TypedMachineTest {
 
     record Unknown() implements Request {}
 
+    record PutEach(Set<String> items) implements Request {}
+
     private sealed interface Wrong {}
 
     private record Put2(String item) implements Wrong {}
@@ -53,6 +59,10 @@ class TypedMachineTest {
         @Override
         protected Integer apply(Request request) {
             lastMillis = timeMillis();
+            if (request instanceof PutEach each) {
+                each.items().forEach(item -> counts.merge(item, 1, Integer::sum));
+                return counts.size();
+            }
             return counts.merge(((Put) request).item(), ((Put) request).count(), Integer::sum);
         }
 
@@ -159,6 +169,17 @@ class TypedMachineTest {
         assertThat(node.read(() -> stock.counts.get("apple")).join()).isEqualTo(2);
     }
 
+    /** A refusal would advise a new key, with which the command is applied twice. */
+    @Test
+    void an_equal_command_with_another_order_of_its_set_is_a_repeat() {
+        remote.submit(new PutEach(new HashSet<>(List.of("apple", "fig"))), "order 1")
+                .join();
+        remote.submit(new PutEach(new TreeSet<>(List.of("apple", "fig"))), "order 1")
+                .join();
+
+        assertThat(remote.read(new Left("fig")).join()).isEqualTo(1);
+    }
+
     @Test
     void the_state_comes_back_from_a_snapshot() throws Exception {
         node.submit(stock, new Put("apple", 2)).join();
@@ -179,7 +200,7 @@ class TypedMachineTest {
         assertThatThrownBy(() -> newer.submit(new Put2("apple")).join())
                 .cause()
                 .isInstanceOf(RaftClientException.InvalidCommand.class)
-                .hasMessageContaining("knows no Request 'Put2', only Left, Put, Unknown");
+                .hasMessageContaining("knows no Request 'Put2', only Left, Put, PutEach, Unknown");
     }
 
     @Test
