@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +73,49 @@ class ClientSecurityTest {
                     .hasMessageContainingAll(
                             "no node is trusted; nothing was done: " + node,
                             "CN=node, which is not a trusted authority");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void a_client_that_opens_no_new_connection_still_reloads_its_ca_file() throws Exception {
+        HeldCertificate old =
+                new HeldCertificate.Builder().certificateAuthority(0).build();
+        HeldCertificate next =
+                new HeldCertificate.Builder().certificateAuthority(0).build();
+        HeldCertificate own = new HeldCertificate.Builder()
+                .addSubjectAlternativeName("localhost")
+                .signedBy(old)
+                .build();
+        Path file = Files.writeString(directory.resolve("ca.pem"), old.certificatePem() + next.certificatePem());
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(
+                new HandshakeCertificates.Builder().heldCertificate(own).build().sslContext()));
+        server.createContext("/", exchange -> {
+            byte[] body = "{\"items\":[],\"next\":null}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+        URI node = URI.create("https://localhost:" + server.getAddress().getPort());
+        try (RaftClient client =
+                RaftClient.builder().endpoints(List.of(node)).authorities(file).build()) {
+            // The first requests open connections, and each handshake reloads the file.
+            for (int i = 0; i < 10; i++) {
+                client.scan("", "", 1).join();
+            }
+
+            Files.writeString(file, next.certificatePem());
+
+            long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+            assertThatThrownBy(() -> {
+                        while (deadline - System.nanoTime() > 0) {
+                            client.scan("", "", 1).join();
+                        }
+                    })
+                    .hasMessageContaining("trusted");
         } finally {
             server.stop(0);
         }

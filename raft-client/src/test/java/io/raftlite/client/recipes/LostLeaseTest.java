@@ -1,0 +1,69 @@
+package io.raftlite.client.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.FakeNode.Answer;
+import io.raftlite.client.RaftClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A recipe loses its lease after the cluster has granted the request, and before the program is notified. */
+class LostLeaseTest {
+    private static final String RENEW = "/api/v1/leases/renew";
+
+    private final FakeNode node = new FakeNode()
+            .on("/api/v1/leases", new Answer(200, "{\"lease\":\"x\",\"ttlMillis\":15000,\"index\":4}"))
+            .on("/api/v1/locks", new Answer(200, "{\"held\":true,\"token\":41,\"ahead\":0}"));
+    private final RaftClient client = RaftClient.connect(List.of(node.url()));
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void a_permit_that_is_lost_while_the_entrance_is_released_is_not_returned() throws Exception {
+        node.on(
+                        "/api/v1/txn",
+                        new Answer(200, "{\"results\":[{\"key\":\"a\",\"version\":42}],\"index\":42,\"term\":1}"))
+                .silentFor("/api/v1/locks/catalogue/41");
+        CompletableFuture<Permit> permit = CompletableFuture.supplyAsync(
+                () -> ReadWriteLock.read(client, "catalogue", Duration.ofMinutes(1)), task -> new Thread(task).start());
+        node.awaitSilenced();
+
+        client.close();
+
+        assertThatThrownBy(permit::join).cause().hasMessageContaining("closed");
+    }
+
+    @Test
+    void an_election_starts_no_task_with_a_lease_that_expired_after_the_grant() throws Exception {
+        Duration ttl = Duration.ofSeconds(3);
+        CountDownLatch responses = new CountDownLatch(1);
+        node.heldBy(responses).on(RENEW, FakeNode.problem(503, "no-leader", "not-applied", true));
+        CompletableFuture<LeaderElection> own = new CompletableFuture<>();
+        CompletableFuture<Boolean> leadsAtStart = new CompletableFuture<>();
+        LeaderElection.Task task = token -> leadsAtStart.complete(own.join().isLeading());
+
+        try (LeaderElection election = new LeaderElection(client, "jobs", "host 7", task, ttl)) {
+            own.complete(election);
+            // The monitor stops the election between the grant and the start of its thread, as a pause would.
+            synchronized (election) {
+                CountDownLatch laterLeaseLost = new CountDownLatch(1);
+                client.lease(ttl).onLost(laterLeaseLost::countDown);
+                responses.countDown();
+                laterLeaseLost.await();
+                node.on(RENEW, new Answer(200, "{\"expired\":[]}"));
+            }
+
+            assertThat(leadsAtStart.join()).isTrue();
+        }
+    }
+}
