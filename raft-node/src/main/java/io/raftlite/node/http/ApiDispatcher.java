@@ -77,7 +77,9 @@ public final class ApiDispatcher implements HttpHandler {
         String path = RequestPath.of(exchange);
         String straight = RequestPath.straight(path);
         if (!straight.equals(path)) {
-            exchange.setRequestURI(straight);
+            // The handler, or the leader after a redirect, must see that the id of a lease is missing.
+            boolean lacksId = straight.equals("/api/v1/leases") && path.endsWith("/");
+            exchange.setRequestURI(lacksId ? straight + "/" : straight);
             exchange.setRequestPath(straight);
             exchange.setRelativePath(straight);
         }

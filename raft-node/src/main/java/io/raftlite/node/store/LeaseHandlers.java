@@ -163,6 +163,11 @@ final class LeaseHandlers {
     }
 
     private CompletableFuture<Answer> endUnused(ApiRequest request) {
+        if (!request.lastOfPath().equals("leases")
+                && request.parameter(Parameter.IDLE).isEmpty()) {
+            throw new IllegalArgumentException("the id of the lease is missing after the slash; to end all idle leases,"
+                    + " send DELETE /api/v1/leases without it");
+        }
         ByteBuffer query = unusedQuery(request);
         return gateway.read(() -> ask(query).thenCompose(found -> {
             List<ByteBuffer> commands = found.items().stream()

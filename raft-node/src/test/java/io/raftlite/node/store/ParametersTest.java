@@ -95,6 +95,32 @@ class ParametersTest {
         assertThat(detail(response)).contains(parts[0]);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "DELETE, /api/v1/leases/",
+        "DELETE, /api/v1/leases//?forward=false",
+        "DELETE, /api/v1/locks/",
+        "DELETE, /api/v1/locks/a/",
+        "DELETE, /api/v1/locks//7",
+        "POST, /api/v1/locks/?lease=0123456789abcdef",
+        "DELETE, /api/v1/kv/",
+        "PUT, /api/v1/kv/",
+        "PUT, /api/v1/kv/k?lease=",
+        "PUT, /api/v1/kv/k?ttl=",
+        "DELETE, /api/v1/leases?idle="
+    })
+    void a_write_with_an_empty_name_or_value_is_refused(String method, String path) throws Exception {
+        assertThat(node.send(method, path, "").statusCode()).isBetween(400, 405);
+    }
+
+    @Test
+    void a_slash_after_the_leases_is_harmless_where_the_meaning_is_clear() throws Exception {
+        good(node.send("POST", "/api/v1/leases/", "{\"ttl\":\"9s\"}"));
+        good(node.send("GET", "/api/v1/leases/", ""));
+        good(node.send("DELETE", "/api/v1/leases/?idle=1h", ""));
+        good(node.send("DELETE", "/api/v1/leases/0123456789abcdef/", ""));
+    }
+
     @Test
     void other_unknown_parameters_are_ignored() throws Exception {
         good(node.send("PUT", "/api/v1/kv/y?_=1&trace&&limit=many", "1"));
