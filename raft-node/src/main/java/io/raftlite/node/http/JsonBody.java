@@ -4,10 +4,10 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
 import io.raftlite.http.codec.BoundedJson;
+import io.raftlite.http.codec.StringSizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +75,9 @@ public final class JsonBody {
 
     /** Parses a body that has lists, like the other method. */
     public static JsonBody parse(ByteBuffer body, String form, Map<String, Kind> known, Lists lists) {
+        TooLargeException.check(StringSizes.of(body).totalBytes());
         JsonBody parsed = new JsonBody(form, lists);
-        try (JsonReader json = BoundedJson.reader(parsed.text(body))) {
+        try (JsonReader json = BoundedJson.reader(body)) {
             if (json.peek() != JsonToken.BEGIN_OBJECT) {
                 throw new IllegalArgumentException(form);
             }
@@ -85,18 +86,12 @@ public final class JsonBody {
                 throw new IllegalArgumentException(form + "; there is more text after it");
             }
             return parsed;
+        } catch (CharacterCodingException notText) {
+            throw new IllegalArgumentException(form + " in UTF-8", notText);
         } catch (MalformedJsonException | java.io.EOFException wrong) {
             throw new IllegalArgumentException(form + "; this is not valid JSON: " + firstLine(wrong), wrong);
         } catch (IOException | IllegalStateException wrong) {
             throw new IllegalArgumentException(form + "; " + firstLine(wrong), wrong);
-        }
-    }
-
-    private String text(ByteBuffer body) {
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(body.duplicate()).toString();
-        } catch (CharacterCodingException notText) {
-            throw new IllegalArgumentException(form + " in UTF-8", notText);
         }
     }
 

@@ -339,6 +339,9 @@ public enum Problem {
         if (wrong instanceof ForbiddenException) {
             return FORBIDDEN.answer(sentence, host);
         }
+        if (wrong instanceof TooLargeException) {
+            return TOO_LARGE.answer(sentence, host);
+        }
         return (sentence.startsWith("usage:") ? INVALID_COMMAND : MALFORMED).answer(sentence, host);
     }
 

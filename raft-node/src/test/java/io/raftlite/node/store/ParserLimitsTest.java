@@ -11,7 +11,9 @@ import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Transaction;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,43 @@ class ParserLimitsTest {
         String body = "{\"command\":\"GET" + " a".repeat(600_000) + "\"}";
 
         assertThat(node.send("POST", path, body).body()).contains("too-large");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /submit                 | {"command":"
+            /submit                 | {"
+            /api/v1/submit-batch    | {"command":"
+            /api/v1/compare-and-set | {"key":"\\"","value":"
+            """)
+    void a_string_that_fits_no_command_is_not_parsed(String path, String start) throws Exception {
+        assertThat(node.send("POST", path, start + "€" + "x".repeat(3_000_000)).body())
+                .contains("too-large");
+    }
+
+    @Test
+    void a_value_that_fits_no_command_is_not_decoded() throws Exception {
+        byte[] value = new byte[3_000_000];
+        value[value.length - 1] = (byte) 0xFF;
+
+        assertThat(node.send("PUT", "/api/v1/kv/a", Map.of(), value).statusCode())
+                .isEqualTo(413);
+    }
+
+    @Test
+    void a_command_of_the_largest_size_may_escape_each_character() throws Exception {
+        good(node.submit("SET escaped=" + "\\u0078".repeat(1_000_000)));
+    }
+
+    @Test
+    void a_long_body_is_not_copied_to_be_parsed() {
+        ByteBuffer body = StandardCharsets.UTF_8.encode(" ".repeat(8_000_000) + "{\"command\":\"GET €\"}");
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(SubmitBody.parse(body).data()).isEqualTo(StandardCharsets.UTF_8.encode("GET €"));
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8_000_000);
     }
 
     @Test

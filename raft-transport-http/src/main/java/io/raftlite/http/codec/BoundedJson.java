@@ -4,7 +4,14 @@ import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.MalformedJsonException;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Reads JSON from the network, and stops at the first value or level too many. A limit on bytes is not enough: the three bytes
@@ -15,6 +22,9 @@ public final class BoundedJson extends JsonReader {
     /** The maximum depth of nested objects and arrays; messages need three levels. */
     static final int MAX_DEPTH = 16;
 
+    /** A longer body is decoded piece by piece; for a short one, the buffer for that would cost more than a copy. */
+    private static final int MAX_COPIED_BYTES = 64 << 10;
+
     private static final boolean HAS_STRICTNESS = hasStrictness();
 
     private final int maxValues;
@@ -23,7 +33,11 @@ public final class BoundedJson extends JsonReader {
 
     /** Creates a reader that is as lenient as Gson is by default. */
     public BoundedJson(String text, int maxValues) {
-        super(new StringReader(text));
+        this(new StringReader(text), maxValues);
+    }
+
+    private BoundedJson(Reader text, int maxValues) {
+        super(text);
         this.maxValues = maxValues;
     }
 
@@ -36,13 +50,38 @@ public final class BoundedJson extends JsonReader {
         }
     }
 
-    /** Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the values that it keeps. */
-    public static JsonReader reader(String text) {
+    /**
+     * Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the values that it keeps, and
+     * their {@link StringSizes}.
+     *
+     * @throws CharacterCodingException here or from the reader, if the bytes are not UTF-8
+     */
+    public static JsonReader reader(ByteBuffer utf8) throws CharacterCodingException {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        Reader text = utf8.remaining() <= MAX_COPIED_BYTES
+                ? new StringReader(decoder.decode(utf8.duplicate()).toString())
+                : new InputStreamReader(stream(utf8.duplicate()), decoder);
         JsonReader reader = new BoundedJson(text, Integer.MAX_VALUE);
         if (HAS_STRICTNESS) {
             reader.setStrictness(Strictness.STRICT);
         }
         return reader;
+    }
+
+    private static InputStream stream(ByteBuffer bytes) {
+        return new InputStream() {
+            @Override
+            public int read() {
+                return bytes.hasRemaining() ? bytes.get() & 0xFF : -1;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                int count = Math.min(length, bytes.remaining());
+                bytes.get(into, offset, count);
+                return count == 0 && length > 0 ? -1 : count;
+            }
+        };
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -32,6 +31,10 @@ public final class JsonFields {
     private static final int MAX_FIELDS = 256;
 
     private static final int MAX_NAME_LENGTH = 256;
+    /** A program may allow commands above 1 MiB, so the limit grows with the heap. */
+    private static final long MAX_STRING_BYTES =
+            Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 32);
+
     private static final String ENTRIES = "entries";
 
     /** A value as it is written; the text of an object, an array and null is empty. */
@@ -47,32 +50,33 @@ public final class JsonFields {
 
     /** Reads a body that must be one JSON object and nothing else. */
     public static JsonFields parse(byte[] body) throws MalformedException {
-        JsonReader reader = BoundedJson.reader(text(body));
+        if (StringSizes.of(ByteBuffer.wrap(body)).longestBytes() > MAX_STRING_BYTES) {
+            throw new MalformedException("body has a string of more than " + MAX_STRING_BYTES
+                    + " bytes: send smaller commands, or give this node a larger heap");
+        }
+        try {
+            return parse(BoundedJson.reader(ByteBuffer.wrap(body)), body.length == 0);
+        } catch (CharacterCodingException e) {
+            throw new MalformedException("body is not valid UTF-8");
+        }
+    }
+
+    private static JsonFields parse(JsonReader reader, boolean isEmpty)
+            throws MalformedException, CharacterCodingException {
         try {
             JsonFields fields = read(reader);
             if (reader.peek() != JsonToken.END_DOCUMENT) {
                 throw new MalformedException("body continues after the end of the JSON object");
             }
             return fields;
+        } catch (CharacterCodingException e) {
+            throw e;
         } catch (EOFException e) {
             throw new MalformedException(
-                    body.length == 0
-                            ? "body is empty: send a JSON object"
-                            : "body ends in the middle of the JSON object");
+                    isEmpty ? "body is empty: send a JSON object" : "body ends in the middle of the JSON object");
         } catch (IOException e) {
             throw new MalformedException("body is not valid JSON at " + Quote.plain(reader.getPath(), MAX_PATH_LENGTH)
                     + ": send one JSON object, nested at most " + BoundedJson.MAX_DEPTH + " levels deep");
-        }
-    }
-
-    private static String text(byte[] body) throws MalformedException {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(body))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new MalformedException("body is not valid UTF-8");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftlite.http.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.stream.Collectors;
@@ -22,6 +23,20 @@ class JsonLimitsTest {
     void a_message_with_a_very_long_field_name_is_refused() {
         assertThatThrownBy(() -> JsonFields.parse(("{\"" + "_".repeat(300) + "\":0,").getBytes(UTF_8)))
                 .hasMessageContaining("more than 256 characters");
+    }
+
+    @Test
+    void strings_are_measured_with_one_byte_for_each_escape() {
+        assertThat(StringSizes.of(UTF_8.encode("{\"ab\": \"\\\"\\u20ac\\\\c\", \"d\\")))
+                .isEqualTo(new StringSizes(4, 8));
+    }
+
+    @Test
+    void a_long_message_that_is_not_utf_8_is_refused() {
+        byte[] body = (" ".repeat(100_000) + "{\"x\":\"?\"}").getBytes(UTF_8);
+        body[body.length - 3] = (byte) 0xFF;
+
+        assertThatThrownBy(() -> JsonFields.parse(body)).hasMessage("body is not valid UTF-8");
     }
 
     @Test
