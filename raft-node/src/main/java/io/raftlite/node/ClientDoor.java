@@ -9,8 +9,10 @@ import io.raftlite.node.http.ClientGate;
 import io.raftlite.node.http.Connections;
 import io.raftlite.node.http.Host;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.http.Sender;
 import io.raftlite.node.http.WebGuard;
 import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,6 +52,13 @@ final class ClientDoor {
     /** Returns a handler that determines what the sender may do, and then calls {@code next}. */
     HttpHandler withRights(HttpHandler next) {
         return access.map(tokens -> tokens.before(next)).orElse(next);
+    }
+
+    /** Returns the sender of a request to the port, with the permissions that it has behind this door. */
+    Sender sender(HttpServerExchange exchange) {
+        return access.map(tokens -> tokens.sender(exchange))
+                .orElse(Sender.ANYBODY)
+                .at(exchange);
     }
 
     /** Returns the gate before {@code pages}, which counts the requests. */

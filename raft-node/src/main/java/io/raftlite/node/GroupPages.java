@@ -27,8 +27,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,8 +54,10 @@ final class GroupPages implements Host {
     }
 
     /** Returns the handler for requests that concern no group, or all of them. */
-    HttpHandler handler(NodeSecurity security, Links links) {
+    HttpHandler handler(NodeSecurity security, Links links, Function<String, Optional<NodeHandler>> handlers) {
+        MemoryBudgets memory = MemoryBudgets.ofHeap();
         List<Route> routes = List.of(
+                new GroupBatches(handlers, this, memory.answers()).route(),
                 new Route(Need.READ, "GET", "/", this::index),
                 new Route(Need.READ, "GET", "/groups", this::list),
                 new Route(Need.READ, "GET", "/metrics", this::metrics),
@@ -64,7 +68,7 @@ final class GroupPages implements Host {
                         "/readyz",
                         request -> done(health(obstacle(), request.sender().isStranger()))));
         Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
-        HttpHandler api = new ApiDispatcher(routes, this, MemoryBudgets.ofHeap(), config.spoolDirectory());
+        HttpHandler api = new ApiDispatcher(routes, this, memory, config.spoolDirectory());
         HttpHandler pages = exchange -> {
             if (paths.contains(exchange.getRelativePath())) {
                 api.handleRequest(exchange);

@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupHandler;
 import io.raftlite.replica.StateMachine;
+import io.undertow.server.HttpHandler;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,11 +48,15 @@ public final class RaftGroups implements AutoCloseable {
         this.config = config;
         this.host = host;
         GroupHandler handler = new GroupHandler(
-                name -> Optional.ofNullable(groups.get(name)).map(RaftNode::handler),
-                new GroupPages(config, this::groups).handler(host.security(), host.links()));
+                name -> handler(name).map(HttpHandler.class::cast),
+                new GroupPages(config, this::groups).handler(host.security(), host.links(), this::handler));
         this.server = HttpServer.start(config, handler, host.security());
         this.spread = new LeaderSpread(config, groups.values());
         this.heap = new HeapCare(groups.values());
+    }
+
+    private Optional<NodeHandler> handler(String group) {
+        return Optional.ofNullable(groups.get(group)).map(node -> (NodeHandler) node.handler());
     }
 
     /**

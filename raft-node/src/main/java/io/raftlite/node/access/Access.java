@@ -92,6 +92,11 @@ public final class Access {
         };
     }
 
+    /** Judges the sender of a request anew, whatever another group or the port has found. */
+    public Sender sender(HttpServerExchange exchange) {
+        return judge(exchange).sender;
+    }
+
     /** @param refusal why the sender has no permissions */
     private record Judgement(Sender sender, String refusal, boolean isWrong) {
         private static Judgement good(Rights rights, BooleanSupplier stillHasThem) {

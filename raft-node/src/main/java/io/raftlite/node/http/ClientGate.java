@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Checks every client request before it is handled: refuses foreign web pages, and excess clients. */
 public final class ClientGate implements HttpHandler {
@@ -55,7 +57,7 @@ public final class ClientGate implements HttpHandler {
                     exchange,
                     Problem.OVERLOADED.answer("more than " + connections.limit() + " clients are connected", host));
         } else if (underWay.get() >= MAX_UNDER_WAY) {
-            Answers.send(exchange, Problem.OVERLOADED.answer(MAX_UNDER_WAY + " requests are open already", host));
+            Answers.send(exchange, tooManyRequests());
         } else {
             serve(exchange);
         }
@@ -68,6 +70,20 @@ public final class ClientGate implements HttpHandler {
             next.proceed();
         });
         pages.handleRequest(exchange);
+    }
+
+    /** Counts a part of a request to the port like a request, so that it has the same limit, and a stop waits for it. */
+    public CompletableFuture<Answer> servePart(Supplier<CompletableFuture<Answer>> part) {
+        if (underWay.get() >= MAX_UNDER_WAY) {
+            return CompletableFuture.completedFuture(tooManyRequests());
+        }
+        CompletableFuture<Answer> response = part.get();
+        underWay.incrementAndGet();
+        return response.whenComplete((done, failure) -> underWay.decrementAndGet());
+    }
+
+    private Answer tooManyRequests() {
+        return Problem.OVERLOADED.answer(MAX_UNDER_WAY + " requests are open already", host);
     }
 
     /** Returns the number of open requests. */

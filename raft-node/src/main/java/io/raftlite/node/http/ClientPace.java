@@ -14,6 +14,9 @@ import org.xnio.XnioExecutor;
  * thread forever. Undertow's own time-outs do not apply while the other side does not read.
  */
 public final class ClientPace {
+    /** Slower than any usual connection. */
+    static final ClientPace USUAL = new ClientPace(Duration.ofSeconds(30), 64 << 10);
+
     private final Duration period;
     private final long leastBytes;
 

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  */
 public record Sender(Optional<Rights> known, BooleanSupplier stillHasThem, Optional<InetAddress> address) {
     /** The sender if there are no tokens. */
-    static final Sender ANYBODY = new Sender(Optional.of(Rights.ALL), () -> true);
+    public static final Sender ANYBODY = new Sender(Optional.of(Rights.ALL), () -> true);
 
     public static final Sender STRANGER = new Sender(Optional.empty(), () -> true);
 
@@ -26,7 +26,7 @@ public record Sender(Optional<Rights> known, BooleanSupplier stillHasThem, Optio
     }
 
     /** Returns the sender with the address of a request. */
-    Sender at(HttpServerExchange exchange) {
+    public Sender at(HttpServerExchange exchange) {
         return new Sender(
                 known,
                 stillHasThem,
