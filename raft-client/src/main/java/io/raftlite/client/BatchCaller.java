@@ -3,26 +3,25 @@ package io.raftlite.client;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands to nodes in batches. A command is sent at once if no request to its node is under way. Later commands
- * wait for that answer, and are then sent together. The groups of a busy node also wait for their {@link Turns}.
+ * wait for that answer, and are then sent together. The batches of groups travel together: see {@link NodeQueue}.
  *
  * <p>Each command gets its own answer. The thread that delivers the answers of a batch also sends the next one, which
  * avoids waking another thread.
  */
 final class BatchCaller {
-    private static final int MAX_COMMANDS = 1_024;
-    private static final int MAX_BYTES = 1 << 20;
+    static final int MAX_COMMANDS = 1_024;
+    static final int MAX_BYTES = 1 << 20;
 
     /** Receives the result of a command, once: an answer or a failure, such as an {@link HttpFailure}. */
     interface Reply {
@@ -59,26 +58,32 @@ final class BatchCaller {
     }
 
     /**
-     * The commands for one destination; guarded by itself. If {@code isCarried} is set, a thread is sending some of
-     * them, or they wait for their turn.
+     * The commands for one destination; guarded by itself. If {@code isCarried} is set, some of them are in flight, or they
+     * wait in the queue of their node.
      */
-    private static final class Gathering {
+    private final class Gathering implements NodeQueue.Group {
         private final Way way;
-        private final Turns turns;
-        private final Turns.Pace pace = new Turns.Pace();
+        /** Null if the destination is no group. */
+        private final @Nullable NodeQueue queue;
+
         private final ArrayDeque<Call> waiting = new ArrayDeque<>();
         private boolean isCarried;
         private boolean isTimed;
 
-        private Gathering(Way way, Turns turns) {
+        private Gathering(Way way) {
             this.way = way;
-            this.turns = turns;
+            this.queue = caller.queue(way.node, way.urgency);
+        }
+
+        @Override
+        public @Nullable GroupBatch take(int maxCommands, int maxBytes) {
+            List<Call> calls = BatchCaller.take(this, maxCommands, maxBytes);
+            return calls.isEmpty() ? null : batch(way, calls, () -> resume(this));
         }
     }
 
     private final HttpCaller caller;
     private final Map<Way, Gathering> gatherings = new HashMap<>();
-    private final AnswerDelivery delivery = new AnswerDelivery();
 
     BatchCaller(HttpCaller caller) {
         this.caller = caller;
@@ -111,20 +116,24 @@ final class BatchCaller {
             return;
         }
         Gathering gathering = gathering(Way.of(node, call));
-        boolean waits;
+        boolean isFirst;
         boolean isTimed;
         synchronized (gathering) {
-            waits = gathering.isCarried || !beginsTurn(gathering);
+            isFirst = !gathering.isCarried;
             gathering.isCarried = true;
-            if (waits) {
+            if (!isFirst || gathering.queue != null) {
                 gathering.waiting.add(call);
             }
             isTimed = gathering.isTimed;
         }
-        if (!waits) {
+        if (!isFirst) {
+            if (!isTimed) {
+                setTimer(gathering);
+            }
+        } else if (gathering.queue == null) {
             caller.execute(() -> carry(gathering, List.of(call)));
-        } else if (!isTimed) {
-            setTimer(gathering);
+        } else {
+            enqueue(gathering, gathering.queue);
         }
     }
 
@@ -134,7 +143,7 @@ final class BatchCaller {
 
     private Gathering gathering(Way way) {
         synchronized (gatherings) {
-            return gatherings.computeIfAbsent(way, unused -> new Gathering(way, caller.turns(way.node)));
+            return gatherings.computeIfAbsent(way, Gathering::new);
         }
     }
 
@@ -146,29 +155,36 @@ final class BatchCaller {
         List<Call> batch = first;
         boolean goesOn = true;
         while (goesOn && !batch.isEmpty()) {
-            goesOn = send(gathering, batch, () -> carry(gathering, next(gathering)));
-            batch = goesOn ? next(gathering) : List.of();
+            goesOn = batch(gathering.way, batch, () -> {}).sendAlone().deliver(() -> carry(gathering, take(gathering)));
+            batch = goesOn ? take(gathering) : List.of();
         }
     }
 
-    /** Returns whether a batch may be sent now; if not, another thread sends it later. */
-    private boolean beginsTurn(Gathering gathering) {
-        return gathering.turns.begin(() -> caller.executeApart(() -> carry(gathering, take(gathering))));
-    }
-
-    /** Returns the next batch; an empty one if nothing waits, or if it is not its turn. */
-    private List<Call> next(Gathering gathering) {
+    /** Lets a group send its next batch, if commands have arrived meanwhile. */
+    private void resume(Gathering gathering) {
         synchronized (gathering) {
             gathering.isCarried = !gathering.waiting.isEmpty();
-            if (!gathering.isCarried || !beginsTurn(gathering)) {
-                return List.of();
+            if (!gathering.isCarried) {
+                return;
             }
         }
-        return take(gathering);
+        enqueue(gathering, Objects.requireNonNull(gathering.queue));
     }
 
-    /** Takes the batch for a turn that has begun. */
+    private void enqueue(Gathering gathering, NodeQueue queue) {
+        if (queue.isRefused()) {
+            caller.executeApart(() -> carry(gathering, take(gathering)));
+        } else {
+            queue.add(gathering);
+        }
+    }
+
     private static List<Call> take(Gathering gathering) {
+        return take(gathering, MAX_COMMANDS, MAX_BYTES);
+    }
+
+    /** Takes the next batch; an empty one if nothing waits. */
+    private static List<Call> take(Gathering gathering, int maxCommands, int maxBytes) {
         List<Call> batch = new ArrayList<>();
         List<Call> late;
         synchronized (gathering) {
@@ -176,22 +192,19 @@ final class BatchCaller {
             late = takeLate(gathering);
             int bytes = 0;
             Optional<ClusterLife> life = Optional.empty();
-            while (!gathering.waiting.isEmpty() && batch.size() < MAX_COMMANDS) {
+            while (!gathering.waiting.isEmpty() && batch.size() < maxCommands) {
                 ClientRequest next = gathering.waiting.element().request;
                 bytes += next.length();
                 boolean isForAnother = life.isPresent()
                         && next.life().isPresent()
                         && !next.life().equals(life);
-                if (!batch.isEmpty() && (bytes > MAX_BYTES || isForAnother)) {
+                if (!batch.isEmpty() && (bytes > maxBytes || isForAnother)) {
                     break;
                 }
                 life = life.or(next::life);
                 batch.add(gathering.waiting.remove());
             }
             gathering.isCarried = !batch.isEmpty();
-        }
-        if (batch.isEmpty()) {
-            gathering.turns.fail();
         }
         if (!late.isEmpty()) {
             giveUp(late);
@@ -240,45 +253,36 @@ final class BatchCaller {
         late.forEach(call -> call.reply.take(null, notSent));
     }
 
-    /**
-     * Sends commands, and completes each with its answer or failure.
-     *
-     * @param next sends the next batch
-     * @return whether this thread must send the next batch; if a callback blocked for long, another thread does
-     */
-    private boolean send(Gathering gathering, List<Call> batch, Runnable next) {
-        long begunNanos = System.nanoTime();
-        List<HttpAnswer> answers;
-        try {
-            answers = ask(gathering.way, batch);
-        } catch (Throwable reason) {
-            gathering.turns.fail();
-            // Each command must fail with any error, and the next batch must be sent.
-            return delivery.handOut(batch.size(), i -> batch.get(i).reply.take(null, reason), next);
+    /** @param afterwards runs when the results are delivered, or when a callback has taken long */
+    private GroupBatch batch(Way way, List<Call> calls, Runnable afterwards) {
+        ClientRequest request =
+                ClientRequest.together(calls.stream().map(Call::request).toList());
+        Deadline urgent = calls.get(0).deadline;
+        for (Call call : calls) {
+            urgent = call.deadline.atNanos() - urgent.atNanos() < 0 ? call.deadline : urgent;
         }
-        // Reads and refusals need no disk, so their times say nothing about those of writes.
-        boolean isWritten = batch.get(0).request.isWrite() && answers.get(0).isSuccess();
-        gathering.turns.end(isWritten && gathering.pace.isLate(System.nanoTime() - begunNanos, batch.size()));
-        return delivery.handOut(batch.size(), i -> batch.get(i).reply.take(answers.get(i), null), next);
+        GroupBatch.Receiver receiver = (response, failure, duty) -> {
+            boolean keepsDuty = caller.delivery().handOut(calls.size(), i -> reply(calls, i, response, failure), () -> {
+                afterwards.run();
+                duty.run();
+            });
+            if (keepsDuty) {
+                afterwards.run();
+            }
+            return keepsDuty;
+        };
+        return new GroupBatch(caller, way.node, path(request, way.forwards), request, calls.size(), urgent, receiver);
     }
 
-    /** Returns as many answers as there are commands. */
-    private List<HttpAnswer> ask(Way way, List<Call> batch) throws HttpFailure {
-        ClientRequest request =
-                ClientRequest.together(batch.stream().map(Call::request).toList());
-        long now = System.nanoTime();
-        Duration limit = batch.stream()
-                .map(call -> call.deadline.left(now))
-                .min(Duration::compareTo)
-                .orElse(Duration.ZERO);
-        HttpAnswer answer = caller.ask(way.node, request, path(request, way.forwards), limit);
-        if (answer.each().isEmpty()) {
-            return Collections.nCopies(batch.size(), answer);
+    private static void reply(List<Call> calls, int i, @Nullable HttpAnswer response, @Nullable Throwable failure) {
+        Reply reply = calls.get(i).reply;
+        if (response == null || response.each().isEmpty()) {
+            reply.take(response, failure);
+        } else if (response.each().size() == calls.size()) {
+            reply.take(response.each().get(i), null);
+        } else {
+            // The results cannot be matched to commands, so each command may have been done.
+            reply.take(null, new HttpFailure(new ProtocolException("it did not answer each command once"), true));
         }
-        if (answer.each().size() != batch.size()) {
-            // The answers cannot be matched to commands, so each command may have been done.
-            throw new HttpFailure(new ProtocolException("it did not answer each command once"), true);
-        }
-        return answer.each();
     }
 }

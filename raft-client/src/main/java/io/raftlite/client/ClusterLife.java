@@ -47,7 +47,14 @@ final class ClusterLife {
     /** Takes the name from an answer, unless another cluster sent it. */
     void learnFrom(Response answer) {
         String now = answer.header(HEADER);
-        if (answer.isSuccessful() && now != null && isOfSame(now)) {
+        if (answer.isSuccessful() && now != null) {
+            learn(now);
+        }
+    }
+
+    /** Takes the name of a successful response, unless it is that of another cluster. */
+    void learn(String now) {
+        if (isOfSame(now)) {
             disks = now;
         }
     }

@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
@@ -50,7 +51,7 @@ final class HttpCaller implements AutoCloseable {
 
     private static final int MAX_THREADS = 2_048;
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
-    private static final int MAX_BODY_BYTES = 64 << 20;
+    static final int MAX_BODY_BYTES = 64 << 20;
     private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
     /** A node sends nothing while it restores a backup. */
     private static final Duration MIN_RESTORE_PATIENCE = Duration.ofMinutes(10);
@@ -59,7 +60,7 @@ final class HttpCaller implements AutoCloseable {
 
     private static final MediaType BYTES = MediaType.get("application/octet-stream");
     private static final Map<String, MediaType> TYPES = Stream.of(
-                    "application/json", Batch.TYPE, Content.Text.TYPE, Content.Bytes.TYPE)
+                    "application/json", Batch.TYPE, GroupsRequest.TYPE, Content.Text.TYPE, Content.Bytes.TYPE)
             .collect(Collectors.toMap(Function.identity(), MediaType::get));
 
     private static final class Sent {
@@ -112,8 +113,10 @@ final class HttpCaller implements AutoCloseable {
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
 
-    /** By host and port. */
-    private final Map<String, Turns> turns;
+    /** By the address of the node, and the urgency of the commands. */
+    private final Map<String, NodeQueue> queues;
+
+    private final AnswerDelivery delivery;
 
     private final Map<URI, String> authorizations;
     private final ClientSecurity security;
@@ -133,12 +136,14 @@ final class HttpCaller implements AutoCloseable {
         this.authorizations = endpoints.authorizations();
         this.threads = owner.threads;
         this.client = owner.client;
-        this.turns = owner.turns;
+        this.queues = owner.queues;
+        this.delivery = owner.delivery;
     }
 
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
         this.owner = null;
-        this.turns = new ConcurrentHashMap<>();
+        this.queues = new ConcurrentHashMap<>();
+        this.delivery = new AnswerDelivery();
         this.security = security;
         this.timeout = timeout;
         this.authorizations = endpoints.authorizations();
@@ -315,9 +320,39 @@ final class HttpCaller implements AutoCloseable {
         Timer.after(pauseNanos, () -> execute(task));
     }
 
-    /** Returns the turns that all groups of a node share. */
-    Turns turns(URI node) {
-        return turns.computeIfAbsent(node.getRawAuthority(), unused -> new Turns(this::later));
+    /** Returns the queue that a group shares with the others of its node; null if the address is not that of a group. */
+    @Nullable
+    NodeQueue queue(URI group, int urgency) {
+        return Endpoint.groupPath(group).isEmpty()
+                ? null
+                : queues.computeIfAbsent(urgency + " " + batchesUrl(group), unused -> new NodeQueue(this));
+    }
+
+    private static String batchesUrl(URI group) {
+        String url = group.toString();
+        return url.substring(0, url.lastIndexOf(Endpoint.groupPath(group))) + GroupsRequest.PATH;
+    }
+
+    AnswerDelivery delivery() {
+        return delivery;
+    }
+
+    /** Sends the body of a {@link GroupsRequest} to the node of a group. The caller reads the response, and closes it. */
+    Response postBatches(URI group, byte[] body, Duration limit) throws HttpFailure {
+        if (owner == null ? closed : owner.isClosed()) {
+            throw new HttpFailure(new IOException("the client is closed"), false);
+        }
+        Sent sent = new Sent();
+        Call call = client.newCall(request(group, "/", sent)
+                .url(batchesUrl(group))
+                .post(new OneShotBody(RequestBody.create(body, TYPES.get(GroupsRequest.TYPE))))
+                .build());
+        call.timeout().timeout(Math.max(1, limit.toMillis()), TimeUnit.MILLISECONDS);
+        try {
+            return call.execute();
+        } catch (IOException failure) {
+            throw new HttpFailure(failure, sent.begun);
+        }
     }
 
     /** Prepares a GET whose answer may go on for hours; the time limit is for each read. */

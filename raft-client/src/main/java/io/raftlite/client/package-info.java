@@ -18,7 +18,7 @@
  *   {@link ClusterLife}        says which cluster a session or a position is of
  *   {@link RequestQueue}       sends all other requests
  *   {@link BatchCaller}        puts those that wait into one request
- *   {@link Turns}              lets the groups of a busy node take turns
+ *   {@link NodeQueue}          sends the batches of all groups of a node in one {@link GroupsRequest}
  * Leases and watches
  *   {@link Leases}             renews them
  *   {@link KeyFeed}            one stream of changes, for all watches of the same keys

@@ -77,6 +77,13 @@ public record Endpoint(URI url, String authorization) {
         return URI.create(node.toString().replaceFirst("/+$", "") + GROUPS + name);
     }
 
+    /** Returns the end of an address that names a group, {@code /groups/NAME}; empty if it names none. */
+    public static String groupPath(URI address) {
+        String path = address.getRawPath();
+        String end = path.substring(Math.max(0, path.lastIndexOf(GROUPS)));
+        return isMembers(end) ? end : "";
+    }
+
     /** Parses the address of a member, which has scheme, host and port, and the path of its group if it is one of several. */
     public static Optional<URI> member(String text) {
         return parse(text)
