@@ -3,9 +3,9 @@ package io.raftlite.http;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +26,8 @@ final class FoundingGate implements Inbox {
         COMMITTED
     }
 
+    private record Key(NodeId sender, Class<?> kind) {}
+
     private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
     private static final long NOT_EMPTY = -1;
 
@@ -33,8 +35,8 @@ final class FoundingGate implements Inbox {
     private final Inbox inbox;
     private final Supplier<Map<NodeId, Peer>> peers;
 
-    /** The granted pre-votes that wait for the responses of other members, one for each sender. */
-    private final Map<NodeId, Message> held = new TreeMap<>();
+    /** The pre-votes that wait for the responses of other members: a request and a grant of each member at most. */
+    private final Map<Key, Message> held = new LinkedHashMap<>();
 
     /** The index before the first entry while the log is empty. */
     private volatile long emptyAt = NOT_EMPTY;
@@ -68,19 +70,21 @@ final class FoundingGate implements Inbox {
             return !isFounded() && !holds(response);
         }
         if (message instanceof Message.PreVoteRequest request
-                && request.lastLog().index() == emptyAt
-                && isFounded()) {
-            // A node that starts no elections would never notice that the member with the data is gone.
-            with(PeerLog.COMMITTED).forEach(Peer::probe);
-            return false;
+                && request.lastLog().index() == emptyAt) {
+            boolean passes = !isFounded() && !holds(request);
+            // This node may have sent nothing yet, or may never ask for votes itself.
+            peers.get().values().stream()
+                    .filter(peer -> peer.log() != PeerLog.NONE)
+                    .forEach(Peer::probe);
+            return passes;
         }
         return true;
     }
 
     /** Holds a pre-vote for one round at most: a member that has not responded by the next one counts as unreachable. */
-    private synchronized boolean holds(Message grant) {
+    private synchronized boolean holds(Message preVote) {
         return !with(PeerLog.UNKNOWN).isEmpty()
-                && held.putIfAbsent(grant.envelope().from(), grant) == null;
+                && held.putIfAbsent(new Key(preVote.envelope().from(), preVote.getClass()), preVote) == null;
     }
 
     /** Releases the held pre-votes if every member has responded or failed. */

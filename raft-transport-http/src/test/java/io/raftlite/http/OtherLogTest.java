@@ -111,6 +111,20 @@ class OtherLogTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"stream", "link"})
+    void an_empty_node_asks_the_other_members_before_it_grants_a_pre_vote(String wire) throws InterruptedException {
+        start(wire);
+        has(a, 0, 0);
+
+        b.send(new Message.PreVoteRequest(Messages.envelope(b, a, 1), 1, EntryId.ZERO));
+        b.send(heartbeat(b, a, 2));
+
+        assertThat(Await.next(a.received)).isInstanceOf(Message.Heartbeat.class);
+        Await.until("A is refused", () -> !refusal(a, c).isEmpty());
+        assertThat(a.received).isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"stream", "link", "json"})
     void an_empty_node_gets_pre_votes_only_once_the_member_with_data_is_gone(String wire) throws InterruptedException {
         start(wire);
