@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,16 @@ public final class DataDirectory implements AutoCloseable {
     private final IdentityFile identity;
     private final boolean isNew;
     private final WriteAheadLog log;
+    private final CompletableFuture<IOException> diskFailure;
 
-    private DataDirectory(Path directory, Closeable release, IdentityFile identity, boolean isNew, WriteAheadLog log) {
+    private DataDirectory(
+            Path directory,
+            Closeable release,
+            IdentityFile identity,
+            boolean isNew,
+            WriteAheadLog log,
+            CompletableFuture<IOException> diskFailure) {
+        this.diskFailure = diskFailure;
         this.directory = directory;
         this.release = release;
         this.identity = identity;
@@ -79,7 +88,8 @@ public final class DataDirectory implements AutoCloseable {
                         ShellWord.of(directory));
             }
             lock = DirectoryLock.acquire(directory);
-            FileDisk disk = new FileDisk(directory);
+            CompletableFuture<IOException> diskFailure = part == null ? new CompletableFuture<>() : part.diskFailure();
+            FileDisk disk = new FileDisk(directory, diskFailure::complete);
             boolean isNew = !disk.list().contains(IdentityFile.NAME);
             if (isNew) {
                 forceParents(directory);
@@ -91,12 +101,14 @@ public final class DataDirectory implements AutoCloseable {
             if (part == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, null);
-                return new DataDirectory(directory, lock::close, identity, isNew, log);
+                var unused = diskFailure.thenAccept(log::halt);
+                return new DataDirectory(directory, lock::close, identity, isNew, log, diskFailure);
             }
             WriteAheadLog log =
                     part.open(disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, part));
             lock.close();
-            return new DataDirectory(directory, () -> part.end(disk, identity.incarnation()), identity, isNew, log);
+            return new DataDirectory(
+                    directory, () -> part.end(disk, identity.incarnation()), identity, isNew, log, diskFailure);
         } catch (IOException failure) {
             release(lock);
             throw Unusable.because(directory, failure);
@@ -244,11 +256,14 @@ public final class DataDirectory implements AutoCloseable {
      * Makes a new directory durable, with all parents that may have been created for it. If a parent cannot be opened,
      * because the user may only search it, that is left to the file system.
      */
-    private static void forceParents(Path directory) {
+    private static void forceParents(Path directory) throws IOException {
         for (Path parent = directory.toAbsolutePath().getParent(); parent != null; parent = parent.getParent()) {
             try {
                 new FileDisk(parent).forceDirectory();
             } catch (IOException closed) {
+                if (DiskSpace.saysBroken(closed)) {
+                    throw closed;
+                }
                 logger.debug("[DISK] {} cannot be flushed: {}", parent, closed.toString());
             }
         }
@@ -361,6 +376,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns the log, opened and recovered. */
     public WriteAheadLog log() {
         return log;
+    }
+
+    /** Completes with the first failed fsync of any file of the node. */
+    CompletableFuture<IOException> diskFailure() {
+        return diskFailure;
     }
 
     /** Returns the space that this directory takes now; reads its list of files. */

@@ -61,7 +61,7 @@ final class DiskSpace {
      * Returns whether a failure means that the disk is broken: more room would not help then. In other languages, a
      * broken disk that is also full counts as full until there is room.
      */
-    private static boolean saysBroken(IOException failure) {
+    static boolean saysBroken(IOException failure) {
         return String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("input/output error");
     }
 

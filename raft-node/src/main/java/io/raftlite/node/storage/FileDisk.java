@@ -3,6 +3,7 @@ package io.raftlite.node.storage;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +27,16 @@ final class FileDisk implements Disk {
     private static final int LITTLE_BYTES = 4_096;
 
     private final Path directory;
+    private final Consumer<IOException> onFailedSync;
 
     FileDisk(Path directory) {
+        this(directory, failure -> {});
+    }
+
+    /** @param onFailedSync learns of each fsync that the disk has failed, whichever thread asked for it */
+    FileDisk(Path directory, Consumer<IOException> onFailedSync) {
         this.directory = directory;
+        this.onFailedSync = onFailedSync;
     }
 
     @Override
@@ -123,7 +132,19 @@ final class FileDisk implements Disk {
     @Override
     public void forceDirectory() throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            attempt(LITTLE_BYTES, () -> channel.force(true));
+            sync(channel, true);
+        }
+    }
+
+    private void sync(FileChannel channel, boolean withMetadata) throws IOException {
+        try {
+            attempt(LITTLE_BYTES, () -> channel.force(withMetadata));
+        } catch (DiskFullException | ClosedChannelException notBroken) {
+            throw notBroken;
+        } catch (IOException broken) {
+            IOException failure = new IOException("fsync failed in " + directory + ": " + broken.getMessage(), broken);
+            onFailedSync.accept(failure);
+            throw failure;
         }
     }
 
@@ -179,7 +200,7 @@ final class FileDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            attempt(LITTLE_BYTES, () -> channel().force(false));
+            sync(channel(), false);
         }
 
         @Override

@@ -77,6 +77,7 @@ public final class GroupsDirectory implements AutoCloseable {
                 flusher,
                 SETTLE_BYTES,
                 () -> settler.execute(this::settle));
+        var unusedHalt = shared.diskFailure().thenAccept(cause -> logs.values().forEach(group -> group.halt(cause)));
         // Later there may be no room for its thread.
         flusher.execute(() -> {});
         var unused = settler.scheduleWithFixedDelay(this::tidy, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
@@ -124,6 +125,7 @@ public final class GroupsDirectory implements AutoCloseable {
      * @param writer runs the work of the group's log, one task after the other; few of them block
      */
     public DataDirectory open(String group, Birth birth, String name, Executor writer) throws StorageException {
+        requireWorkingDisk();
         // Its lock is not held, so only this keeps a second log away from its files.
         if (!open.add(group)) {
             throw Unusable.because(of(data, group), new StorageException("it is open already; restart the node"));
@@ -146,11 +148,22 @@ public final class GroupsDirectory implements AutoCloseable {
                 // Closed at once, because an open file cannot be moved on every system.
                 DirectoryLock.acquireWithoutTrace(directory).close();
                 Files.move(directory, deleted);
-                new FileDisk(data.resolve(GROUPS)).forceDirectory();
+                disk(data.resolve(GROUPS)).forceDirectory();
                 deleteTree(deleted);
             }
         } catch (IOException failure) {
             throw Unusable.because(directory, failure);
+        }
+    }
+
+    private Disk disk(Path directory) {
+        return new FileDisk(directory, shared.diskFailure()::complete);
+    }
+
+    private void requireWorkingDisk() throws StorageException {
+        if (shared.diskFailure().isDone()) {
+            IOException cause = shared.diskFailure().join();
+            throw new StorageException("the node has halted: " + Unusable.halted(data, cause), cause);
         }
     }
 
@@ -193,6 +206,7 @@ public final class GroupsDirectory implements AutoCloseable {
                             },
                             settler)
                     .join();
+            requireWorkingDisk();
             if (failure.isPresent()) {
                 throw failure.get();
             }
@@ -264,12 +278,17 @@ public final class GroupsDirectory implements AutoCloseable {
     private final class Directories implements SharedLog.Groups {
         @Override
         public Disk directory(String group) {
-            return new FileDisk(of(data, group));
+            return disk(of(data, group));
+        }
+
+        @Override
+        public CompletableFuture<IOException> failure() {
+            return shared.diskFailure();
         }
 
         @Override
         public void lost(Piece.Place place) throws IOException {
-            Disk disk = new FileDisk(data.resolve(SHARED));
+            Disk disk = disk(data.resolve(SHARED));
             disk.create(LOST + place.logId()).close();
             disk.forceDirectory();
         }
@@ -290,6 +309,10 @@ public final class GroupsDirectory implements AutoCloseable {
             return writer;
         }
 
+        CompletableFuture<IOException> diskFailure() {
+            return shared.diskFailure();
+        }
+
         /** Completes the directory of the log {@code logId}, and marks it. The recovery makes the mark durable. */
         WriteAheadLog open(Disk disk, long logId, Recoverer recoverer) throws IOException {
             Optional<String> found = mark(disk);
@@ -306,6 +329,9 @@ public final class GroupsDirectory implements AutoCloseable {
             try {
                 WriteAheadLog opened = recoverer.recover();
                 logs.put(this, opened);
+                if (diskFailure().isDone()) {
+                    opened.halt(diskFailure().join());
+                }
                 return opened;
             } catch (IOException refused) {
                 if (found.isEmpty()) {

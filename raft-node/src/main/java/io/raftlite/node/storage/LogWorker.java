@@ -31,6 +31,8 @@ final class LogWorker {
 
         record Rest() implements Work {}
 
+        record Halt(IOException cause) implements Work {}
+
         record End() implements Work {}
     }
 
@@ -91,6 +93,8 @@ final class LogWorker {
                     onceThereIsRoom(() -> writer.compact(compact.index()));
                 } else if (work instanceof Work.Read read) {
                     load(read.load());
+                } else if (work instanceof Work.Halt halt) {
+                    throw halt.cause();
                 } else if (work instanceof Work.Rest) {
                     sync();
                     end();

@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Ready;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,6 +63,9 @@ final class SharedLog {
 
         /** Records durably that pieces of a log are dropped, because its directory is gone. It may come back. */
         void lost(Piece.Place place) throws IOException;
+
+        /** Returns what is completed with the failure of the disk that halts all groups. Nothing is written after it. */
+        CompletableFuture<IOException> failure();
     }
 
     /** The pieces for one flush. */
@@ -98,7 +102,6 @@ final class SharedLog {
     private long keptBytes;
 
     private boolean isDue;
-    private @Nullable IOException failure;
 
     /**
      * @param flusher has one thread
@@ -204,9 +207,7 @@ final class SharedLog {
 
     private boolean write(List<ByteBuffer> pieces) throws IOException {
         synchronized (writer) {
-            if (failure != null) {
-                throw failure;
-            }
+            requireWorkingDisk();
             if (keptBytes >= MAX_BACKLOG * settleBytes) {
                 return false;
             }
@@ -253,8 +254,23 @@ final class SharedLog {
         } catch (DiskFullException full) {
             return false;
         } catch (IOException | RuntimeException | Error failed) {
-            failure = new IOException(failed.toString(), failed);
-            throw failure;
+            groups.failure().complete(new IOException(failed.toString(), failed));
+            throw groups.failure().join();
+        }
+    }
+
+    private void requireWorkingDisk() throws IOException {
+        if (groups.failure().isDone()) {
+            throw groups.failure().join();
+        }
+    }
+
+    /** A checkpoint is tried again after a full disk, or a file that is damaged or cannot be opened; never after a failed write. */
+    private void haltIfFinal(IOException failed) {
+        if (!(failed instanceof DiskFullException
+                || failed instanceof StorageException
+                || failed instanceof FileSystemException)) {
+            groups.failure().complete(failed);
         }
     }
 
@@ -277,13 +293,18 @@ final class SharedLog {
         Map<String, IOException> failures = new HashMap<>();
         taken.forEach((place, pieces) -> {
             try {
+                requireWorkingDisk();
                 settle(place, pieces);
             } catch (IOException failed) {
-                logger.warn("{} [DISK] cannot flush the log of {}: {}", name, place.group(), failed.toString());
+                if (failures.isEmpty() && !groups.failure().isDone()) {
+                    logger.warn(
+                            "{} [DISK] cannot checkpoint the log of {}: {}", name, place.group(), failed.toString());
+                }
+                haltIfFinal(failed);
                 failures.put(place.group(), failed);
             }
         });
-        if (failures.isEmpty() && drop(upTo)) {
+        if (failures.isEmpty() && !groups.failure().isDone() && drop(upTo)) {
             synchronized (writer) {
                 keptBytes -= bytes;
                 isDue = false;
@@ -315,10 +336,12 @@ final class SharedLog {
                 settledIndex = upTo.index();
             }
             synchronized (writer) {
-                return failure == null && hasRoomFor(() -> writer.compact(upTo.index()));
+                requireWorkingDisk();
+                return hasRoomFor(() -> writer.compact(upTo.index()));
             }
         } catch (IOException failed) {
             logger.warn("{} [DISK] cannot shorten the shared log of the groups: {}", name, failed.toString());
+            haltIfFinal(failed);
             return false;
         }
     }

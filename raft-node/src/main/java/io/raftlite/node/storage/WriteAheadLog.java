@@ -163,6 +163,11 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         }
     }
 
+    /** Ends the log as if its own write had failed. Thread-safe. */
+    void halt(IOException cause) {
+        add(new LogWorker.Work.Halt(cause));
+    }
+
     /** Lets the log give back its buffer and open files if it has had no work since the last call. */
     void restIfQuiet() {
         if (quietLooks.getAndUpdate(looks -> Math.min(looks + 1, 2)) == 1) {

@@ -22,12 +22,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class GroupsDirectoryTest {
     private static final Birth BIRTH =
             new Birth("shop/orders", "1", NodeId.of("A"), Configuration.ofVoters(List.of(NodeId.of("A"))));
     private static final Entry ENTRY = Entry.of(new EntryId(1, 1), 0, Entry.Type.COMMAND, ByteBuffer.allocate(9));
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Ready.Persist FIRST =
             new Ready.Persist(1, new HardState(1, NodeId.NONE), 0, 0, List.of(ENTRY));
@@ -170,6 +174,53 @@ class GroupsDirectoryTest {
         }
         try (OfflineData repaired = OfflineData.open(shared)) {
             assertThat(repaired.damage()).isEmpty();
+        }
+    }
+
+    /** Linux refuses an fsync of this device. */
+    private static void saveSnapshotToNullDevice(DataDirectory data, Path directory) throws IOException {
+        Files.createSymbolicLink(directory.resolve("saving.snap.tmp"), Path.of("/dev/null"));
+        data.log().save(new SnapshotMeta(ENTRY.id(), 0, 0, BIRTH.initial()), out -> {});
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_failed_fsync_of_a_snapshot_halts_a_node_without_groups() throws IOException {
+        try (DataDirectory node = DataDirectory.open(root, BIRTH, "A", 1)) {
+            Durable durable = new Durable();
+            node.log().start(durable);
+
+            saveSnapshotToNullDevice(node, root);
+
+            assertThat(durable.sequence)
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("fsync");
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_failed_fsync_of_one_group_halts_the_idle_ones_too() throws IOException {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+            DataDirectory orders = orders(node);
+            DataDirectory idle = node.open("accounts", BIRTH, "A", Runnable::run);
+            Durable durable = new Durable();
+            orders.log().start(new Durable());
+            idle.log().start(durable);
+
+            saveSnapshotToNullDevice(orders, GroupsDirectory.of(root, "orders"));
+
+            assertThat(durable.sequence)
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("fsync");
+            assertThatThrownBy(orders::close).hasMessageContaining("fsync");
+            assertThatThrownBy(idle::close).hasMessageContaining("fsync");
+            assertThatThrownBy(() -> orders(node)).hasMessageContaining("fsync");
+        }
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+            orders(node).close();
         }
     }
 

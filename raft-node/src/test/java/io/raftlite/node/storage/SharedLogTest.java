@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SharedLogTest {
@@ -78,6 +79,7 @@ class SharedLogTest {
         private final ArrayDeque<Runnable> flushes = new ArrayDeque<>();
         private final List<String> lost = new ArrayList<>();
         private boolean gathers;
+        private CompletableFuture<IOException> failure;
         private SharedLog shared;
         private LogWriter writer;
         private int dues;
@@ -122,6 +124,7 @@ class SharedLogTest {
         private void start(String place) throws IOException {
             gathers = false;
             flushes.clear();
+            failure = new CompletableFuture<>();
             LogRecovery.Result log = recoverShared();
             writer = log.writer();
             shared = new SharedLog("A", log, this, this::flush, SETTLE_BYTES, () -> dues++);
@@ -152,6 +155,11 @@ class SharedLogTest {
         @Override
         public void lost(Piece.Place place) {
             lost.add(place.group());
+        }
+
+        @Override
+        public CompletableFuture<IOException> failure() {
+            return failure;
         }
 
         private void flush(Runnable flush) {
@@ -311,14 +319,45 @@ class SharedLogTest {
     }
 
     @Test
-    void pieces_stay_until_their_file_has_been_flushed_with_them() throws IOException {
+    void a_failed_fsync_of_a_checkpoint_is_not_tried_again() throws IOException {
         Node node = new Node();
         node.writeAll(100);
         FaultyDisk disk = node.groups.get("b").disk;
-        // The flush, after which the system takes the bytes for written.
+        // The fsync, after which the system takes the bytes for written.
         disk.failOnceAt(disk.operations() + 2);
 
+        assertThat(node.shared.settle()).containsKey("b");
+        long operations = disk.operations();
+        assertThat(node.shared.settle()).containsKey("b");
+
+        assertThat(disk.operations()).isEqualTo(operations);
+        assertThatThrownBy(() -> node.writeAll(100)).hasMessageContaining("input/output error");
+        node.losePower();
+    }
+
+    @Test
+    void any_failure_to_save_a_checkpoint_is_final() throws IOException {
+        for (int operation = 1; operation <= 5; operation++) {
+            Node node = new Node();
+            node.writeAll(100);
+            node.disk.failOnceAt(node.disk.operations() + operation);
+
+            node.shared.settle();
+
+            assertThatThrownBy(() -> node.writeAll(100)).hasMessageContaining("input/output error");
+            node.losePower();
+        }
+    }
+
+    @Test
+    void a_checkpoint_on_a_full_disk_is_tried_again() throws IOException {
+        Node node = new Node();
+        node.writeAll(100);
+        FaultyDisk disk = node.groups.get("b").disk;
+        disk.setFullToWritesFrom(disk.operations() + 2);
+
         assertThat(node.shared.settle()).containsOnlyKeys("b");
+        disk.setFullToWrites(false);
         assertThat(node.shared.settle()).isEmpty();
 
         node.losePower();
@@ -343,7 +382,7 @@ class SharedLogTest {
                     node.writeAll(random.nextInt(100));
                 }
                 long from = random.nextLong(Math.max(0, checkpoint - 3_000), checkpoint);
-                node.damage(from, Math.min(checkpoint, from + 1 + random.nextInt(2) * random.nextInt(3_000)));
+                node.damage(from, Math.min(checkpoint, from + 1 + random.nextLong(2) * random.nextInt(3_000)));
                 node.crashDuringRecovery(random);
 
                 node.start("seed " + seed + ", life " + life);
