@@ -99,7 +99,7 @@ final class Engine {
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
         this.puller = new Lazy<>(
-                () -> new SnapshotPuller(identity, config.electionTimeout().multipliedBy(10), security));
+                () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
         this.threads = EngineThreads.of(config);
         SystemClock clock = new SystemClock();
         RecoveredState recovered =

@@ -82,7 +82,14 @@ public final class HttpTransport implements Transport, AutoCloseable {
      */
     public HttpTransport(
             Identity identity, Map<NodeId, URI> peers, Duration electionTimeout, Wire wire, Security security) {
-        this(identity, peers, wire, security, Resources.of("raft-http", electionTimeout, wire, security), null, "");
+        this(
+                identity,
+                peers,
+                wire,
+                security,
+                Resources.of("raft-http", electionTimeout, wire, security, false),
+                null,
+                "");
     }
 
     /**
@@ -298,6 +305,15 @@ public final class HttpTransport implements Transport, AutoCloseable {
         return new PeerCalls(this, self, patience, answers, underWay);
     }
 
+    /**
+     * Returns a downloader for snapshots that uses the connections and threads of this transport. The caller closes it.
+     *
+     * @param timeout how long a connection may take to open, or be silent
+     */
+    public SnapshotPuller snapshotPuller(Duration timeout) {
+        return new SnapshotPuller(identity, timeout, resources.peers(), false);
+    }
+
     private Admission admission(boolean isForMembers) {
         return new Admission(self, security, this::members, id -> links != null && links.isNode(id), isForMembers);
     }
@@ -350,8 +366,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
         }
     }
 
-    Security security() {
-        return security;
+    Resources resources() {
+        return resources;
     }
 
     /** Records that a call to a peer has failed. */

@@ -54,7 +54,7 @@ public final class Links implements AutoCloseable {
      */
     public Links(String name, Duration electionTimeout, Security security) {
         this.security = security;
-        this.resources = Resources.of("raft-http-" + name, electionTimeout, Wire.STREAM, security);
+        this.resources = Resources.of("raft-http-" + name, electionTimeout, Wire.STREAM, security, true);
         resources.timer().every(resources.timeouts().sweep(), this::sweepAll);
     }
 

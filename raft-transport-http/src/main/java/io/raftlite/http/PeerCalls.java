@@ -6,10 +6,15 @@ import io.raftlite.http.codec.AnswerHeaders;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.WireHeaders;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import okhttp3.Call;
 import okhttp3.Callback;
@@ -20,14 +25,58 @@ import okhttp3.Response;
 
 /**
  * Sends calls to peers, each once, and returns what their {@link Callee} answers. Made by {@link HttpTransport#calls}.
- * Thread-safe; no method waits for the network. At most 64 calls run at a time; others wait.
+ * Thread-safe; no method waits for the network. At most 64 calls to a node run at a time, or 48 for all
+ * groups of a port together; others wait.
  */
 public final class PeerCalls implements AutoCloseable {
-    private static final int MAX_UNDER_WAY = 64;
-
-    /** Whether any part of a call may have arrived. */
-    private static final class Sent {
+    /** One call, from the wait for a slot to its result. */
+    private final class Exchange implements Callback {
+        private final Envelope envelope;
+        private final Call call;
+        private final CallSlots.Slot slot;
+        private final CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
+        /** Whether any part of the call may have arrived. */
         private volatile boolean isBegun;
+
+        private Exchange(Envelope envelope, URI address, Request.Builder request) {
+            this.envelope = envelope;
+            this.call = client.newCall(request.tag(Exchange.class, this).build());
+            this.slot = new CallSlots.Slot(address, PeerCalls.this, this::start);
+        }
+
+        private void start() {
+            call.enqueue(this);
+        }
+
+        private void canceled() {
+            if (slots.withdraw(slot)) {
+                result.completeExceptionally(new CallException("it no longer leads", false));
+            }
+        }
+
+        @Override
+        public void onFailure(Call failed, IOException failure) {
+            slots.release(slot);
+            String reason = call.isCanceled() ? "it no longer leads" : String.valueOf(failure.getMessage());
+            result.completeExceptionally(new CallException(reason, isBegun));
+        }
+
+        @Override
+        public void onResponse(Call answered, Response response) {
+            try (ByteBudget.Share share = answers.open()) {
+                ByteBuffer body;
+                try (response) {
+                    body = read(envelope, response, share);
+                } finally {
+                    slots.release(slot);
+                }
+                result.complete(body);
+            } catch (CallException reason) {
+                result.completeExceptionally(reason);
+            } catch (IOException | RuntimeException failure) {
+                result.completeExceptionally(new CallException(String.valueOf(failure.getMessage()), true));
+            }
+        }
     }
 
     private final HttpTransport transport;
@@ -35,35 +84,40 @@ public final class PeerCalls implements AutoCloseable {
     private final ByteBudget answers;
     private final LeaderCalls underWay;
     private final OkHttpClient client;
+    private final CallSlots slots;
+    private final long timeoutNanos;
+    private final Set<Call> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong nonce = new AtomicLong();
+    private volatile boolean isClosed;
 
     PeerCalls(HttpTransport transport, Introduction self, Duration patience, ByteBudget answers, LeaderCalls underWay) {
         this.transport = transport;
         this.self = self;
         this.answers = answers;
         this.underWay = underWay;
-        this.client = transport
-                .security()
-                .client()
-                .dispatcher(PlainHttp.dispatcher("raft-calls", MAX_UNDER_WAY))
+        this.timeoutNanos = patience.toNanos();
+        PeerClient shared = transport.resources().peers();
+        this.slots = shared.slots();
+        this.client = shared.http()
+                .newBuilder()
                 .connectTimeout(patience.dividedBy(4))
                 .readTimeout(Duration.ZERO)
-                .callTimeout(patience)
                 .eventListener(new EventListener() {
                     @Override
                     public void requestHeadersStart(Call call) {
-                        sent(call).isBegun = true;
+                        exchange(call).isBegun = true;
+                    }
+
+                    @Override
+                    public void canceled(Call call) {
+                        exchange(call).canceled();
                     }
                 })
                 .build();
     }
 
-    private static Sent sent(Call call) {
-        Sent sent = call.request().tag(Sent.class);
-        if (sent == null) {
-            throw new IllegalStateException("the call was made by another client");
-        }
-        return sent;
+    private static Exchange exchange(Call call) {
+        return Objects.requireNonNull(call.request().tag(Exchange.class), "the call was made by another client");
     }
 
     /** Calls a peer with the remaining bytes of {@code body}. The future may fail with a {@link CallException}. */
@@ -76,40 +130,33 @@ public final class PeerCalls implements AutoCloseable {
         Envelope envelope = new Envelope(
                 identity.cluster(), identity.self(), to, identity.incarnation(), 0, nonce.incrementAndGet());
         WireHeaders headers = self.headers(envelope, peer.get().peering().incarnation(), Optional.empty());
-        Request request = Peering.request(peer.get().address(), CallHandler.PATH, headers)
-                .header("Content-Type", CallHandler.CONTENT_TYPE)
-                .tag(Sent.class, new Sent())
-                .post(PlainHttp.once(body))
-                .build();
-        CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
-        Call started = client.newCall(request);
-        underWay.begin(to, started);
-        var unused = answer.whenComplete((told, failure) -> {
-            underWay.end(to, started);
+        URI address = peer.get().address();
+        Exchange exchange = new Exchange(
+                envelope,
+                address,
+                Peering.request(address, CallHandler.PATH, headers)
+                        .header("Content-Type", CallHandler.CONTENT_TYPE)
+                        .post(PlainHttp.once(body)));
+        Call call = exchange.call;
+        // The wait for a slot counts too.
+        call.timeout().deadline(timeoutNanos, TimeUnit.NANOSECONDS);
+        open.add(call);
+        underWay.begin(to, call);
+        var unused = exchange.result.whenComplete((told, failure) -> {
+            open.remove(call);
+            underWay.end(to, call);
             if (failure != null) {
                 transport.failed(to);
             }
         });
-        started.enqueue(new Callback() {
-            @Override
-            public void onFailure(Call call, IOException failure) {
-                String reason = call.isCanceled() ? "it no longer leads" : String.valueOf(failure.getMessage());
-                answer.completeExceptionally(new CallException(reason, sent(call).isBegun));
-            }
-
-            @Override
-            public void onResponse(Call call, Response response) {
-                try (response;
-                        ByteBudget.Share share = answers.open()) {
-                    answer.complete(read(envelope, response, share));
-                } catch (CallException reason) {
-                    answer.completeExceptionally(reason);
-                } catch (IOException | RuntimeException failure) {
-                    answer.completeExceptionally(new CallException(String.valueOf(failure.getMessage()), true));
-                }
-            }
-        });
-        return answer;
+        if (isClosed) {
+            call.cancel();
+        }
+        slots.acquire(exchange.slot);
+        if (call.isCanceled()) {
+            exchange.canceled();
+        }
+        return exchange.result;
     }
 
     private static ByteBuffer read(Envelope asked, Response response, ByteBudget.Share share) throws IOException {
@@ -129,9 +176,10 @@ public final class PeerCalls implements AutoCloseable {
         return ByteBuffer.wrap(body);
     }
 
-    /** Cancels all calls, and ends every thread. */
+    /** Cancels all calls, and refuses later ones. The threads end with the transport. */
     @Override
     public void close() {
-        PlainHttp.close(client);
+        isClosed = true;
+        open.forEach(Call::cancel);
     }
 }

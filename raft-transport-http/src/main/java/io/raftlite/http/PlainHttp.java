@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import okhttp3.ConnectionPool;
@@ -47,9 +48,13 @@ public final class PlainHttp {
                 .proxy(Proxy.NO_PROXY)
                 .dns(new FreshNames(Dns.SYSTEM, System::nanoTime))
                 .addNetworkInterceptor(PlainHttp::withoutDelay)
-                .connectionPool(new ConnectionPool(MAX_IDLE, IDLE_MILLIS, TimeUnit.MILLISECONDS))
+                .connectionPool(pool(MAX_IDLE))
                 .retryOnConnectionFailure(false)
                 .followRedirects(false);
+    }
+
+    static ConnectionPool pool(int maxIdle) {
+        return new ConnectionPool(maxIdle, IDLE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -74,13 +79,18 @@ public final class PlainHttp {
 
     /** Returns threads for tasks that block: each begins at once, and a thread ends when it was idle for ten seconds. */
     public static ExecutorService threads(String name) {
-        return new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), daemons(name));
+    }
+
+    static ThreadFactory daemons(String name) {
+        return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
             // It may outlive the application that happens to need it first.
             thread.setContextClassLoader(PlainHttp.class.getClassLoader());
             return thread;
-        });
+        };
     }
 
     /** Cancels the calls in flight, and releases threads and connections. */

@@ -10,13 +10,23 @@ import okhttp3.OkHttpClient;
  * The client, threads and time-outs of outgoing connections.
  *
  * @param threads there is one for each call in flight; the lanes limit those
+ * @param peers makes calls and downloads snapshots
  */
-record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Timeouts timeouts, PortProbes probes)
+record Resources(
+        OkHttpClient client,
+        ExecutorService threads,
+        Timer timer,
+        Timeouts timeouts,
+        PortProbes probes,
+        PeerClient peers)
         implements AutoCloseable {
     private static final long CLOSE_SECONDS = 2;
 
-    /** @param name the name of the threads */
-    static Resources of(String name, Duration electionTimeout, Wire wire, Security security) {
+    /**
+     * @param name the name of the threads
+     * @param isShared whether several groups use them
+     */
+    static Resources of(String name, Duration electionTimeout, Wire wire, Security security, boolean isShared) {
         Timeouts timeouts = Timeouts.of(electionTimeout);
         OkHttpClient.Builder client = security.client()
                 .connectTimeout(timeouts.connect())
@@ -29,7 +39,12 @@ record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Time
         }
         ExecutorService threads = PlainHttp.threads(name);
         return new Resources(
-                client.build(), threads, new Timer(), timeouts, new PortProbes(security, threads, timeouts));
+                client.build(),
+                threads,
+                new Timer(),
+                timeouts,
+                new PortProbes(security, threads, timeouts),
+                PeerClient.of(security, isShared));
     }
 
     /** Ends the threads; what they do should have been ended before. */
@@ -38,6 +53,7 @@ record Resources(OkHttpClient client, ExecutorService threads, Timer timer, Time
         timer.close();
         threads.shutdown();
         probes.close();
+        peers.close();
         try {
             if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 threads.shutdownNow();

@@ -44,7 +44,6 @@ final class SnapshotDownload implements Runnable {
     private final SnapshotSink sink;
     private final SnapshotPuller.Listener listener;
     private final CountDownLatch canceled = new CountDownLatch(1);
-    private final ByteBuffer portion = ByteBuffer.allocate(PORTION_BYTES);
     private volatile @Nullable Call call;
     private @Nullable SnapshotDownload before;
     private @Nullable String etag;
@@ -219,20 +218,21 @@ final class SnapshotDownload implements Runnable {
 
     /** Writes the body to the sink, and returns why it ended. */
     private String receive(BufferedSource source) throws GiveUpException {
+        ByteBuffer portion = ByteBuffer.allocate(PORTION_BYTES);
         Optional<String> end = Optional.empty();
         while (end.isEmpty()) {
             portion.clear();
-            end = fill(source);
+            end = fill(source, portion);
             portion.flip();
             if (portion.hasRemaining()) {
                 arrivedBytes += portion.remaining();
-                write();
+                write(portion);
             }
         }
         return end.get();
     }
 
-    private Optional<String> fill(BufferedSource source) {
+    private static Optional<String> fill(BufferedSource source, ByteBuffer portion) {
         try {
             while (portion.hasRemaining()) {
                 if (source.read(portion) < 0) {
@@ -245,7 +245,7 @@ final class SnapshotDownload implements Runnable {
         }
     }
 
-    private void write() throws GiveUpException {
+    private void write(ByteBuffer portion) throws GiveUpException {
         try {
             sink.write(portion);
         } catch (IOException e) {

@@ -4,14 +4,17 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads snapshots from peers, one at a time, over a connection of its own and in bounded memory.
+ * Downloads snapshots from peers, one at a time, in bounded memory. The groups of a port download two at a time;
+ * the others wait.
  *
  * <p>An interrupted download continues after a pause where it stopped, as long as the peer still has the same bytes;
  * otherwise it starts again. It fails if several attempts in a row bring nothing, if the peer refuses, or if the sink
@@ -45,12 +48,15 @@ public final class SnapshotPuller implements AutoCloseable {
 
     private final Identity identity;
     private final OkHttpClient client;
-    private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread puller = new Thread(task, "raft-http-pull");
-                puller.setDaemon(true);
-                return puller;
-            });
+    private final PeerClient peers;
+    private final boolean ownsPeers;
+
+    // Guarded by this object.
+    /** The downloads that have not begun; all but the last are canceled. */
+    private final Queue<SnapshotDownload> waiting = new ArrayDeque<>();
+
+    private boolean isScheduled;
+    private @Nullable Thread running;
     private @Nullable SnapshotDownload latest;
     private boolean isClosed;
 
@@ -66,9 +72,15 @@ public final class SnapshotPuller implements AutoCloseable {
      * @param security how peers are called
      */
     public SnapshotPuller(Identity identity, Duration patience, Security security) {
+        this(identity, patience, PeerClient.of(security, false), true);
+    }
+
+    SnapshotPuller(Identity identity, Duration patience, PeerClient peers, boolean ownsPeers) {
         this.identity = identity;
-        this.thread.allowCoreThreadTimeOut(true);
-        this.client = security.client()
+        this.peers = peers;
+        this.ownsPeers = ownsPeers;
+        this.client = peers.http()
+                .newBuilder()
                 .connectTimeout(patience)
                 .readTimeout(patience)
                 .writeTimeout(patience)
@@ -87,15 +99,47 @@ public final class SnapshotPuller implements AutoCloseable {
             if (before != null) {
                 before.cancel();
             }
-            if (isClosed) {
+            if (isClosed || !schedule()) {
                 pull.cancel();
             } else {
                 latest = pull;
-                thread.execute(pull);
+                waiting.add(pull);
                 return;
             }
         }
         pull.run();
+    }
+
+    /** Returns whether a thread will run the waiting downloads; none does once the transport is closed. */
+    private boolean schedule() {
+        try {
+            if (!isScheduled) {
+                peers.downloads().execute(this::runWaiting);
+                isScheduled = true;
+            }
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
+    private void runWaiting() {
+        for (SnapshotDownload next = next(); next != null; next = next()) {
+            try {
+                next.run();
+            } catch (RuntimeException | Error failure) {
+                // Reported like the end of a thread, but the later downloads still run.
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
+            }
+        }
+    }
+
+    private synchronized @Nullable SnapshotDownload next() {
+        SnapshotDownload next = waiting.poll();
+        isScheduled = next != null;
+        running = next == null ? null : Thread.currentThread();
+        notifyAll();
+        return next;
     }
 
     /** Ends the current download, if any; it is reported as failed. */
@@ -111,19 +155,33 @@ public final class SnapshotPuller implements AutoCloseable {
      */
     @Override
     public void close() {
+        List<SnapshotDownload> neverBegun = List.of();
         synchronized (this) {
             isClosed = true;
             cancel();
-            thread.shutdown();
+            awaitEnd();
+            if (running != null) {
+                running.interrupt();
+            } else {
+                neverBegun = List.copyOf(waiting);
+                waiting.clear();
+            }
         }
+        // They only report that they were canceled, which must not wait for the downloads of other groups.
+        neverBegun.forEach(SnapshotDownload::run);
+        if (ownsPeers) {
+            peers.close();
+        }
+    }
+
+    private synchronized void awaitEnd() {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
         try {
-            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                thread.shutdownNow();
+            while (running != null && deadlineNanos - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
             }
         } catch (InterruptedException e) {
-            thread.shutdownNow();
             Thread.currentThread().interrupt();
         }
-        client.connectionPool().evictAll();
     }
 }

@@ -181,7 +181,8 @@ class LinksTest {
     /** Speaks on a link as a node does, but sends no probes by itself. */
     private static final class Caller implements FrameConnection.Talk, AutoCloseable {
         private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-        private final Resources resources = Resources.of("raft-http-caller", Await.LIMIT, Wire.STREAM, Security.NONE);
+        private final Resources resources =
+                Resources.of("raft-http-caller", Await.LIMIT, Wire.STREAM, Security.NONE, true);
         private final FrameConnection connection;
 
         Caller(TestLinks to) {

@@ -118,6 +118,34 @@ class PeerCallsTest {
     }
 
     @Test
+    void a_call_that_is_canceled_while_it_waits_for_a_slot_has_certainly_done_nothing() {
+        called.serve((from, call, room) -> new CompletableFuture<>(), answers);
+        for (int i = 0; i < 64; i++) {
+            var unused = calls.call(called.id(), bytes("slow"));
+        }
+        PeerCalls others =
+                caller.transport().calls(PATIENCE, answers, new LeaderCalls(leader -> isLeaderOver, Duration.ZERO));
+        CompletableFuture<ByteBuffer> waiting = others.call(called.id(), bytes("hello"));
+
+        others.close();
+
+        assertThat(waiting).isDone();
+        assertThat(failure(waiting).isSent()).isFalse();
+    }
+
+    @Test
+    void a_call_without_a_response_ends_at_its_timeout() {
+        called.serve((from, call, room) -> new CompletableFuture<>(), answers);
+        try (PeerCalls brief = caller.transport()
+                .calls(Duration.ofMillis(400), answers, new LeaderCalls(leader -> isLeaderOver, Duration.ZERO))) {
+            assertThat(brief.call(called.id(), bytes("hello")))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CallException.class);
+        }
+    }
+
+    @Test
     void a_member_that_is_not_known_is_not_called() {
         assertThatThrownBy(() -> calls.call(NodeId.of("C"), bytes("hello")).join())
                 .hasCauseInstanceOf(CallException.class)

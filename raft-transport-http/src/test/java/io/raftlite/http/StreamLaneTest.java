@@ -75,7 +75,13 @@ class StreamLaneTest {
                 new Timeouts(limit, limit, heartbeat, limit, limit, limit, limit, silence, limit, limit, limit);
         Lanes.Common common = new Lanes.Common(
                 new Introduction(identity, 7),
-                new Resources(client, threads, timer, timeouts, new PortProbes(Security.NONE, threads, timeouts)));
+                new Resources(
+                        client,
+                        threads,
+                        timer,
+                        timeouts,
+                        new PortProbes(Security.NONE, threads, timeouts),
+                        PeerClient.of(Security.NONE, false)));
         return new StreamLane(Lane.BULK, b.id(), common, Peering.at(url), new BackOff(), new Heard());
     }
 
