@@ -261,7 +261,7 @@ public final class DataDirectory implements AutoCloseable {
             try {
                 new FileDisk(parent).forceDirectory();
             } catch (IOException closed) {
-                if (DiskSpace.saysBroken(closed)) {
+                if (closed instanceof DiskFullException.NoDescriptor || DiskSpace.saysBroken(closed)) {
                     throw closed;
                 }
                 logger.debug("[DISK] {} cannot be flushed: {}", parent, closed.toString());

@@ -19,6 +19,7 @@ import java.util.Locale;
  */
 final class DiskSpace {
     private static final Path FULL_DEVICE = Path.of("/dev/full");
+    private static final Path NULL_DEVICE = Path.of("/dev/null");
     private static final int TRIAL_BYTES = 1 << 20;
 
     private DiskSpace() {}
@@ -33,6 +34,9 @@ final class DiskSpace {
      * before deleting what was written, because that uses the space.
      */
     static IOException explain(Path directory, IOException failure, long bytes) {
+        if (lacksDescriptors(failure)) {
+            return explainOpen(failure);
+        }
         // Subclasses have other causes.
         boolean isOpen = failure.getClass() == IOException.class || failure.getClass() == FileSystemException.class;
         boolean lacksRoom = isOpen
@@ -41,6 +45,27 @@ final class DiskSpace {
         return lacksRoom
                 ? new DiskFullException("no room in " + directory + ": " + failure.getMessage(), failure)
                 : failure;
+    }
+
+    /** Returns the failure to open a file unchanged, or as a {@link DiskFullException} if no file descriptor is free. */
+    static IOException explainOpen(IOException failure) {
+        return lacksDescriptors(failure) ? new DiskFullException.NoDescriptor(failure) : failure;
+    }
+
+    /** In other languages, the sign is that even the null device cannot be opened. */
+    private static boolean lacksDescriptors(IOException failure) {
+        if (failure.getClass() != FileSystemException.class) {
+            return false;
+        }
+        if (String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("too many open files")) {
+            return true;
+        }
+        try {
+            FileChannel.open(NULL_DEVICE).close();
+            return false;
+        } catch (IOException too) {
+            return too.getClass() == FileSystemException.class;
+        }
     }
 
     private static boolean isFull(Path directory, long bytes) {

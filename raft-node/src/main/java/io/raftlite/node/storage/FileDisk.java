@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of the real file system. Failures because of a full disk become a {@link DiskFullException}.
+ * A directory of the real file system. Failures for lack of space or file descriptors become a {@link DiskFullException}.
  *
  * <p>It writes through the page cache: direct I/O needs as much processor time, and would write aligned blocks
  * repeatedly.
@@ -45,6 +45,8 @@ final class FileDisk implements Disk {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .sorted()
                     .toList();
+        } catch (IOException failure) {
+            throw DiskSpace.explainOpen(failure);
         }
     }
 
@@ -109,7 +111,15 @@ final class FileDisk implements Disk {
     }
 
     private FileChannel openToWrite(String name) throws IOException {
-        return FileChannel.open(directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return open(directory.resolve(name), StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    private static FileChannel open(Path file, StandardOpenOption... options) throws IOException {
+        try {
+            return FileChannel.open(file, options);
+        } catch (IOException failure) {
+            throw DiskSpace.explainOpen(failure);
+        }
     }
 
     /** Opens a file for reading only, for which the user may have no write permission. */
@@ -131,7 +141,7 @@ final class FileDisk implements Disk {
 
     @Override
     public void forceDirectory() throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        try (FileChannel channel = open(directory, StandardOpenOption.READ)) {
             sync(channel, true);
         }
     }

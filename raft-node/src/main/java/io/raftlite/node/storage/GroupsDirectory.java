@@ -99,7 +99,7 @@ public final class GroupsDirectory implements AutoCloseable {
         return open(data, name, TIDY_PAUSE);
     }
 
-    /** @param pause how often the shared log is settled at the least, and quiet logs close their files */
+    /** @param pause how often the shared log is settled at the least, and quiet logs mark their end */
     static GroupsDirectory open(Path data, String name, Duration pause) throws StorageException {
         DataDirectory shared = DataDirectory.open(data.resolve(SHARED), SharedLog.BIRTH, name, 1);
         try {
@@ -328,6 +328,7 @@ public final class GroupsDirectory implements AutoCloseable {
             }
             try {
                 WriteAheadLog opened = recoverer.recover();
+                opened.recovery().writer().rest();
                 logs.put(this, opened);
                 if (diskFailure().isDone()) {
                     opened.halt(diskFailure().join());

@@ -98,7 +98,6 @@ final class LogWorker {
                 } else if (work instanceof Work.Rest) {
                     sync();
                     end();
-                    writer.rest();
                 } else {
                     sync();
                     end();
@@ -125,6 +124,7 @@ final class LogWorker {
     boolean finish() throws InterruptedException {
         try {
             sync();
+            writer.endBatch();
             return true;
         } catch (IOException | RuntimeException | Error failure) {
             fail(written, failure);
@@ -222,7 +222,9 @@ final class LogWorker {
                 if (!full) {
                     full = true;
                     logger.warn(
-                            "{} [DISK] the disk is full, writes wait until there is room: {}",
+                            noRoom instanceof DiskFullException.NoDescriptor
+                                    ? "{} [DISK] no file descriptor is free, the log waits for one: {}"
+                                    : "{} [DISK] the disk is full, writes wait until there is room: {}",
                             name,
                             noRoom.getMessage());
                 }

@@ -71,6 +71,10 @@ final class LogWriter implements AutoCloseable {
     private long deferredOffset;
 
     private boolean lackedRoom;
+    /** A roll that has failed may have left the next segment, so the current one must not grow. */
+    private boolean isRolling;
+
+    private boolean mayHaveOpenFiles = true;
     private boolean removalIsUnforced;
     private LongConsumer flushing = nowNanos -> {};
     private LongConsumer flushed = nanos -> {};
@@ -130,7 +134,7 @@ final class LogWriter implements AutoCloseable {
      */
     void append(Ready.Persist persist) throws IOException {
         long size = RecordFormat.sizeBytes(persist);
-        if (!current.fits(endPosition, size)) {
+        if (isRolling || !current.fits(endPosition, size)) {
             roll(size);
         }
         if (lackedRoom) {
@@ -182,6 +186,7 @@ final class LogWriter implements AutoCloseable {
         sync();
         writeBack();
         Spare spare = spares.take(SegmentHeader.BYTES + recordBytes);
+        isRolling = true;
         try {
             ByteBuffer end = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
             RecordFormat.encodeEnd(endPosition, durablePosition, end);
@@ -195,6 +200,7 @@ final class LogWriter implements AutoCloseable {
             throw full;
         }
         add(current);
+        isRolling = false;
     }
 
     /**
@@ -250,6 +256,7 @@ final class LogWriter implements AutoCloseable {
     }
 
     private void writeBack() throws IOException {
+        mayHaveOpenFiles = true;
         Copy keeper = copy;
         if (keeper != null && deferredOffset > 0) {
             withRoom(() -> keeper.writeBack(current, deferredOffset));
@@ -333,6 +340,7 @@ final class LogWriter implements AutoCloseable {
 
     /** Marks the whole log as durable, so that the next start need not write any of it again. */
     void end() throws IOException {
+        mayHaveOpenFiles = true;
         if (current.fits(endPosition, RecordFormat.HEADER_BYTES)) {
             ByteBuffer end = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
             RecordFormat.encodeEnd(endPosition, durablePosition, end);
@@ -340,12 +348,21 @@ final class LogWriter implements AutoCloseable {
         }
     }
 
-    /** Gives back the open files until they are needed again. Everything is durable. */
+    /** Closes the files until they are needed again. Everything is durable. */
     void rest() throws IOException {
-        for (Segment segment : segments) {
-            segment.file().rest(segment.fileName());
+        if (mayHaveOpenFiles) {
+            for (Segment segment : segments) {
+                segment.file().rest(segment.fileName());
+            }
+            mayHaveOpenFiles = false;
         }
-        spares.rest();
+    }
+
+    /** Ends a batch. A group holds no file between two, because a node may have more groups than file descriptors. */
+    void endBatch() throws IOException {
+        if (copy != null) {
+            rest();
+        }
     }
 
     /** Reads entries from {@code from} on, up to {@code maxBytes} but at least one; none if they are not in the log. */

@@ -88,7 +88,12 @@ public final class SnapshotFiles {
         }
         disk.rename(SAVING, SnapshotFormat.fileName(snapshot.last()));
         disk.forceDirectory();
-        becameLatest(snapshot.last());
+        try {
+            becameLatest(snapshot.last());
+        } catch (DiskFullException later) {
+            // The snapshot is the latest all the same, so its caller must learn that. The next one deletes the older
+            // ones.
+        }
         scarceBytes = 0;
         return size;
     }

@@ -97,7 +97,9 @@ final class SpareFiles implements AutoCloseable {
             fresh = CompletableFuture.supplyAsync(
                     () -> {
                         try {
-                            return reserve(disk, segmentBytes);
+                            Spare spare = reserve(disk, segmentBytes);
+                            spare.file().rest(SPARE);
+                            return spare;
                         } catch (IOException failure) {
                             throw new CompletionException(failure);
                         }
@@ -124,14 +126,6 @@ final class SpareFiles implements AutoCloseable {
     void delete(Segment segment) throws IOException {
         disk.delete(segment.fileName());
         segment.file().close();
-    }
-
-    /** Lets the reserved file rest. */
-    void rest() throws IOException {
-        Optional<Spare> spare = reserved();
-        if (spare.isPresent()) {
-            spare.get().file().rest(SPARE);
-        }
     }
 
     @Override

@@ -25,6 +25,9 @@ final class Unusable {
         if (failure instanceof StorageException sentence) {
             return String.valueOf(sentence.getMessage());
         }
+        if (failure instanceof DiskFullException.NoDescriptor) {
+            return String.valueOf(failure.getMessage());
+        }
         if (DataDirectory.isFull(failure)) {
             return "its disk is full (" + failure.getMessage() + "); make room there, or correct --data";
         }

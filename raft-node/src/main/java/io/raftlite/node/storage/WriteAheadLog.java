@@ -168,7 +168,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         add(new LogWorker.Work.Halt(cause));
     }
 
-    /** Lets the log give back its buffer and open files if it has had no work since the last call. */
+    /** Lets the log mark its end as durable if it has had no work since the last call. */
     void restIfQuiet() {
         if (quietLooks.getAndUpdate(looks -> Math.min(looks + 1, 2)) == 1) {
             queue.add(new LogWorker.Work.Rest());
@@ -234,9 +234,27 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
 
     @Override
     public InputStream open(SnapshotMeta snapshot) throws IOException {
-        InputStream content = snapshots.open(snapshot);
-        deleteLater();
-        return content;
+        while (true) {
+            try {
+                InputStream content = snapshots.open(snapshot);
+                deleteLater();
+                return content;
+            } catch (DiskFullException.NoDescriptor none) {
+                awaitDescriptor(none);
+            }
+        }
+    }
+
+    /** A failure to open a snapshot halts the state machine, so that waits until the log is closed. */
+    private void awaitDescriptor(IOException none) throws IOException {
+        try {
+            if (closing.await(RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
+                throw none;
+            }
+        } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw none;
+        }
     }
 
     /** Returns the snapshots of this log. */

@@ -308,6 +308,22 @@ class SharedLogTest {
     }
 
     @Test
+    void a_segment_that_was_begun_in_vain_does_not_overlap_the_one_before() throws IOException {
+        for (int operation = 1; operation <= 8; operation++) {
+            Node node = new Node();
+            node.writeAll(200);
+            node.disk.setFullToWritesFrom(node.disk.operations() + operation);
+            node.writeAll(300);
+            node.disk.setFullToWrites(false);
+
+            node.writeAll(1);
+
+            node.disks().forEach(FaultyDisk::restart);
+            node.start("full from operation " + operation);
+        }
+    }
+
+    @Test
     void a_failed_flush_is_final_for_all_groups() throws IOException {
         Node node = new Node();
         node.disk.failOnceAt(node.disk.operations() + 1);
