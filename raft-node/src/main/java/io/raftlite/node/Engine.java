@@ -56,6 +56,7 @@ final class Engine {
 
     private final NodeConfig config;
     private final Birth birth;
+    private final Budgets budgets;
     private final SnapshotStore snapshots;
     private final NodeSnapshots fetcher;
     private final Supplier<SnapshotPuller> puller;
@@ -74,12 +75,14 @@ final class Engine {
     Engine(
             NodeConfig config,
             Security security,
+            Budgets budgets,
             Birth birth,
             Optional<DataDirectory> directory,
             NodeMachine machine,
             Consumer<Throwable> halted) {
         this.config = config;
         this.birth = birth;
+        this.budgets = budgets;
         this.meters = new Meters(
                 birth.self(),
                 new Slowness(config.name(), config.electionTimeout(), this::name, this::waitingRequests),
@@ -105,8 +108,7 @@ final class Engine {
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
         MemoryStorage memory = new MemoryStorage(background());
-        TokenBucket rate = new TokenBucket(config.tuning().snapshotBytesPerSecond());
-        directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(rate, bytes)));
+        directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes)));
         this.snapshots = directory
                 .<SnapshotStore>map(data -> new DiskSnapshots(data.log().snapshots()))
                 .orElseGet(() -> new MemorySnapshots(memory));
@@ -266,7 +268,7 @@ final class Engine {
 
     /** Returns the handler that sends this node's snapshots to its peers. */
     HttpHandler snapshotHandler() {
-        return transport.snapshotHandler(snapshots, config.tuning().snapshotBytesPerSecond());
+        return transport.snapshotHandler(snapshots, budgets.snapshotSends());
     }
 
     /** Returns where a member was reached last; the configuration may still have an older address. */

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param background runs tasks that may block
  * @param callbacks runs the callbacks of the application
  * @param commitLines limits the log lines of all groups
+ * @param budgets the other limits of the node
  */
 record GroupHost(
         NodeSecurity security,
@@ -34,7 +35,8 @@ record GroupHost(
         SharedThreads workers,
         Executor background,
         Executor callbacks,
-        CommitLines commitLines)
+        CommitLines commitLines,
+        Budgets budgets)
         implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
 
@@ -60,7 +62,8 @@ record GroupHost(
                 workers,
                 new CallbackThreads("raft-task-" + name),
                 new CallbackThreads("raft-callback-" + name),
-                new CommitLines(System::nanoTime));
+                new CommitLines(System::nanoTime),
+                Budgets.of(config));
     }
 
     private static Optional<GroupsDirectory> open(NodeConfig config) throws NodeException {

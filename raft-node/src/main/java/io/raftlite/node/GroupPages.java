@@ -25,6 +25,7 @@ import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,14 +55,17 @@ final class GroupPages implements Host {
     }
 
     /** Returns the handler for requests that concern no group, or all of them. */
-    HttpHandler handler(NodeSecurity security, Links links, Function<String, Optional<NodeHandler>> handlers) {
-        MemoryBudgets memory = MemoryBudgets.ofHeap();
+    HttpHandler handler(
+            NodeSecurity security,
+            Links links,
+            MemoryBudgets memory,
+            Function<String, Optional<NodeHandler>> handlers) {
         List<Route> routes = List.of(
                 new GroupBatches(handlers, this, memory.answers()).route(),
                 new Route(Need.READ, "GET", "/", this::index),
                 new Route(Need.READ, "GET", "/groups", this::list),
                 new Route(Need.READ, "GET", "/metrics", this::metrics),
-                new Route(Need.NOTHING, "GET", "/livez", request -> done(health("", true))),
+                new Route(Need.NOTHING, "GET", "/livez", request -> done(liveness())),
                 new Route(
                         Need.NOTHING,
                         "GET",
@@ -161,6 +165,14 @@ final class GroupPages implements Host {
                         () -> NodeMetrics.answer(
                                 all.stream().map(RaftNode::metrics).toList(), request.accept()),
                         all.get(0).served().background());
+    }
+
+    /** Fails if a group has halted and none runs any more: then a restart of the process interrupts nothing. */
+    private Answer liveness() {
+        Collection<RaftNode> all = groups.get().values();
+        boolean hasHalted = all.stream().allMatch(group -> group.stopped().isDone())
+                && all.stream().anyMatch(group -> group.stopped().isCompletedExceptionally());
+        return StatusHandlers.health(!hasHalted, "the node is running", "every group has halted");
     }
 
     /** Returns why clients should use other nodes; empty if one group is ready for them. Each group has its own answer. */

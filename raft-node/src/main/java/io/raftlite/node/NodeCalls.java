@@ -44,16 +44,26 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
     /** Half of the sessions that the cluster remembers. */
     private static final int MAX_SESSIONS = 5_000;
 
+    /** The memory of a call besides its command. */
+    private static final int CALL_BYTES = 256;
+
     private final RaftNode node;
     /** How many sessions each client is opening. */
     private final Map<Long, Integer> opening = new ConcurrentHashMap<>();
 
-    private final ByteBudget answers = ByteBudget.ofHeap();
+    private final ByteBudget answers;
+    /** Null at a plain node, for which the limits of its lanes suffice. */
+    private final ByteBudget.@Nullable Share openCalls;
+
     private final Supplier<PeerCalls> peers;
     private final Moves moves;
 
     NodeCalls(RaftNode node) {
         this.node = node;
+        this.answers = node.budgets().results();
+        this.openCalls = node.config().tuning().host().isPresent()
+                ? node.budgets().openCalls().open()
+                : null;
         this.moves = new Moves(node);
         this.peers = new Lazy<>(this::peers);
     }
@@ -258,6 +268,23 @@ final class NodeCalls implements CallSite, Callee, AutoCloseable {
         return calls.stream()
                 .map(call -> CompletableFuture.<Applied>failedFuture(reason))
                 .toList();
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        if (openCalls == null) {
+            return true;
+        }
+        return bytes <= ByteBudget.SMALL_BYTES
+                ? openCalls.takeSmall(CALL_BYTES + bytes)
+                : openCalls.take(CALL_BYTES + bytes);
+    }
+
+    @Override
+    public void release(long bytes) {
+        if (openCalls != null) {
+            openCalls.release(CALL_BYTES + bytes);
+        }
     }
 
     @Override

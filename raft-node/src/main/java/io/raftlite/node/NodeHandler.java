@@ -20,6 +20,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.undertow.server.handlers.PathHandler;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,7 +42,7 @@ final class NodeHandler implements HttpHandler {
     NodeHandler(RaftNode node, BiFunction<RaftNode, HttpHandler, HttpHandler> web) {
         this.node = node;
         NodeConfig config = node.config();
-        NodeApi api = new NodeApi(node, config.spoolDirectory());
+        NodeApi api = new NodeApi(node, config.spoolDirectory(), node.budgets().clients(), List::of);
         Members members = new Members(node);
         this.door = new ClientDoor(config, node.served().security(), api::routes, members);
         // The application may serve the API at another place too.

@@ -3,6 +3,7 @@ package io.raftlite.node;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.MachineRestore;
 import io.raftlite.node.backup.RestorableMachine;
+import io.raftlite.node.backup.RestoreBudget;
 import io.raftlite.node.calls.Shortage;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -45,14 +46,19 @@ final class NodeMachine implements StateMachine {
      * @param spoolDirectory holds the copy of the old state during a restore
      * @param isDiskFull whether the disk has no room for another command
      */
-    NodeMachine(String node, StateMachine application, Path spoolDirectory, BooleanSupplier isDiskFull) {
+    NodeMachine(
+            String node,
+            StateMachine application,
+            Path spoolDirectory,
+            RestoreBudget restores,
+            BooleanSupplier isDiskFull) {
         // A typed machine decodes all of a backup before it changes. Reading its old state again would double its heap.
         Optional<Path> rollback = application instanceof TypedMachine ? Optional.empty() : Optional.of(spoolDirectory);
         this.isDiskFull = isDiskFull;
         this.isTooSmall = application instanceof MachineReport report ? report::isTooSmall : () -> false;
         this.restorable = application instanceof MachineRestore
                 ? Optional.empty()
-                : Optional.of(new RestorableMachine(node, application, rollback));
+                : Optional.of(new RestorableMachine(node, application, rollback, restores));
         this.machine = restorable.<StateMachine>map(own -> own).orElse(application);
     }
 

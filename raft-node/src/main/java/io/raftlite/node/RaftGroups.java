@@ -49,7 +49,8 @@ public final class RaftGroups implements AutoCloseable {
         this.host = host;
         GroupHandler handler = new GroupHandler(
                 name -> handler(name).map(HttpHandler.class::cast),
-                new GroupPages(config, this::groups).handler(host.security(), host.links(), this::handler));
+                new GroupPages(config, this::groups)
+                        .handler(host.security(), host.links(), host.budgets().clients(), this::handler));
         this.server = HttpServer.start(config, handler, host.security());
         this.spread = new LeaderSpread(config, groups.values());
         this.heap = new HeapCare(groups.values());

@@ -74,6 +74,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     private final NodeConfig config;
     private final NodeSecurity security;
+    private final Budgets budgets;
     private final Birth birth;
     private final Optional<DataDirectory> directory;
     private final Optional<MachineReport> machineReport;
@@ -108,9 +109,11 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         this.security = security;
         this.others =
                 new Lazy<>(() -> new MemberStatuses(this, url -> OwnRequests.to(config, url), security.statuses()));
+        this.budgets = Budgets.of(config);
         this.birth = birth;
         this.directory = directory;
-        this.machine = new NodeMachine(config.name(), machine, config.spoolDirectory(), this::isDiskFull);
+        this.machine =
+                new NodeMachine(config.name(), machine, config.spoolDirectory(), budgets.restores(), this::isDiskFull);
         this.machineReport = machine instanceof MachineReport report
                 ? Optional.of(report)
                 : this.machine.restorable().map(own -> own);
@@ -120,7 +123,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 .or(() -> config.tuning().host().map(GroupHost::callbacks))
                 .orElseGet(() -> new CallbackThreads("raft-callback-" + config.name())));
         this.ending = new Ending(this, config, answering);
-        this.engine = new Engine(config, security.calls(), birth, directory, this.machine, ending::halted);
+        this.engine = new Engine(config, security.calls(), budgets, birth, directory, this.machine, ending::halted);
         answering.answersBy(engine::applierThread);
         this.site = new NodeCalls(this);
         Duration patience = config.tuning().patience();
@@ -144,6 +147,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         // When a node halts, its open calls fail at once.
         ending.then(calls::close);
         ending.then(requests::close);
+        this.machine.restorable().ifPresent(own -> stopped().whenComplete((done, failure) -> own.release()));
         if (config.tuning().host().isPresent()) {
             // The connections stay open for other groups, so the other members would not notice that this one has
             // halted.
@@ -637,6 +641,10 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     /** Returns the configuration with which the node was started. */
     public NodeConfig config() {
         return config;
+    }
+
+    Budgets budgets() {
+        return budgets;
     }
 
     Birth birth() {

@@ -8,6 +8,6 @@ final class StoreStarter {
 
     /** Starts a store that shares its limits with the others of this starter. */
     RaftNode start(NodeConfig config) throws NodeException {
-        return budgets.start(config);
+        return budgets.start(config, Budgets.of(config).clients());
     }
 }

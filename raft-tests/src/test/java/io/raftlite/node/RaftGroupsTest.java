@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.FreePorts;
+import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.Rights;
 import io.raftlite.node.http.Role;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,6 +124,40 @@ class RaftGroupsTest {
     private static void awaitSilence(List<RaftNode> group) {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> group.stream().allMatch(member -> member.status().asleep()));
+    }
+
+    @Test
+    void a_node_is_live_until_every_group_has_halted() throws Exception {
+        HttpClient probe = HttpClient.newHttpClient();
+        assertThat(get(probe, "/livez").statusCode()).isEqualTo(200);
+        List<RaftNode> groups =
+                List.of(nodes.get("A").store("accounts"), nodes.get("A").store("orders"));
+        List<Integer> codes = new ArrayList<>();
+
+        for (RaftNode group : groups) {
+            group.halt(new AssertionError("the test ends this group"));
+            await().atMost(Duration.ofMinutes(1)).until(group.stopped()::isDone);
+            codes.add(get(probe, "/livez").statusCode());
+        }
+
+        assertThat(codes).containsExactly(200, 503);
+    }
+
+    @Test
+    void groups_share_the_memory_for_open_calls_and_one_leaves_some_to_the_others() throws Exception {
+        RaftNode busy = nodes.get("A").group("busy", new Registers());
+        RaftNode quiet = nodes.get("A").group("quiet", new Registers());
+        ByteBuffer large = ByteBuffer.allocate(1 << 20);
+        ByteBudget.Share ofBusy = busy.budgets().openCalls().open();
+        while (ofBusy.take(1 << 16)) {
+            // Stands for commands that wait for a leader.
+        }
+
+        assertThat(busy.submit(large)).isCompletedExceptionally();
+        assertThat(quiet.submit(large)).isNotDone();
+
+        ofBusy.charge(Long.MAX_VALUE / 2);
+        assertThat(quiet.submit(large)).isCompletedExceptionally();
     }
 
     @Test

@@ -3,8 +3,12 @@ package io.raftlite.http;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** Limits the memory that all exchanges together use for bodies. Thread-safe. */
+/**
+ * Limits the memory that all exchanges together use for bodies, or how many of them there are. The groups of a port each use a
+ * {@link #part} of the same budget. Thread-safe.
+ */
 public final class ByteBudget {
     /** Requests up to this size are never refused. */
     public static final int SMALL_BYTES = 4 << 10;
@@ -12,12 +16,24 @@ public final class ByteBudget {
     private static final long LEAST_BYTES = 16 << 20;
 
     private final long limitBytes;
-    private final AtomicLong heldBytes = new AtomicLong();
-    private final Map<String, AtomicLong> heldByClient = new ConcurrentHashMap<>();
+    private final AtomicLong heldBytes;
+    private final Map<String, AtomicLong> heldByClient;
+    /** Null unless this is a part. */
+    private final @Nullable AtomicLong heldByPart;
 
     /** Creates a budget with nothing taken. */
     public ByteBudget(long limitBytes) {
         this.limitBytes = limitBytes;
+        this.heldBytes = new AtomicLong();
+        this.heldByClient = new ConcurrentHashMap<>();
+        this.heldByPart = null;
+    }
+
+    private ByteBudget(ByteBudget whole) {
+        this.limitBytes = whole.limitBytes;
+        this.heldBytes = whole.heldBytes;
+        this.heldByClient = whole.heldByClient;
+        this.heldByPart = new AtomicLong();
     }
 
     /**
@@ -28,14 +44,30 @@ public final class ByteBudget {
         return new ByteBudget(Math.max(LEAST_BYTES, Runtime.getRuntime().maxMemory() / 8));
     }
 
+    /**
+     * Returns a view that takes from this budget, but three quarters of it at most, so that it leaves some to other parts. The
+     * limit of a client holds for all parts together.
+     */
+    public ByteBudget part() {
+        return new ByteBudget(this);
+    }
+
     /** Returns whether the budget is used up. */
     public boolean isUsedUp() {
-        return heldBytes.get() >= limitBytes;
+        return hasReached(limitBytes);
     }
 
     /** Returns whether even the reserve for small pieces, half as much again, is used up. */
     public boolean isUsedUpForSmall() {
-        return heldBytes.get() >= limitForSmall();
+        return hasReached(limitForSmall());
+    }
+
+    private boolean hasReached(long limit) {
+        return heldBytes.get() >= limit || (heldByPart != null && heldByPart.get() >= ofPart(limit));
+    }
+
+    private static long ofPart(long limit) {
+        return limit - limit / 4;
     }
 
     private long limitForSmall() {
@@ -83,30 +115,44 @@ public final class ByteBudget {
             if (closed || !add(ofClient, more, limit / divisor)) {
                 return false;
             }
-            if (!add(heldBytes, more, limit)) {
-                ofClient.addAndGet(-more);
-                return false;
+            boolean fitsPart = heldByPart == null || add(heldByPart, more, ofPart(limit));
+            if (fitsPart && add(heldBytes, more, limit)) {
+                bytes += more;
+                return true;
             }
-            bytes += more;
-            return true;
+            if (fitsPart && heldByPart != null) {
+                heldByPart.addAndGet(-more);
+            }
+            ofClient.addAndGet(-more);
+            return false;
         }
 
         /** Takes {@code more} bytes that are allocated already, even beyond the limit. */
         public synchronized void charge(long more) {
             if (!closed) {
-                ofClient.addAndGet(more);
-                heldBytes.addAndGet(more);
-                bytes += more;
+                count(more);
             }
+        }
+
+        /** Gives some of the bytes back. */
+        public synchronized void release(long some) {
+            count(-Math.min(some, bytes));
+        }
+
+        private void count(long more) {
+            ofClient.addAndGet(more);
+            heldBytes.addAndGet(more);
+            if (heldByPart != null) {
+                heldByPart.addAndGet(more);
+            }
+            bytes += more;
         }
 
         /** Gives everything back. */
         @Override
         public synchronized void close() {
             closed = true;
-            ofClient.addAndGet(-bytes);
-            heldBytes.addAndGet(-bytes);
-            bytes = 0;
+            count(-bytes);
         }
     }
 }

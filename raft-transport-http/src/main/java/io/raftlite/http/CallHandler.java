@@ -30,10 +30,11 @@ public final class CallHandler implements HttpHandler {
     private final Callee callee;
     private final Admission admission;
     private final Responder responder;
-    private final ByteBudget bodies = ByteBudget.ofHeap();
+    private final ByteBudget bodies;
     private final ByteBudget answers;
 
-    CallHandler(Callee callee, Admission admission, Responder responder, ByteBudget answers) {
+    CallHandler(Callee callee, Admission admission, Responder responder, ByteBudget bodies, ByteBudget answers) {
+        this.bodies = bodies;
         this.callee = callee;
         this.admission = admission;
         this.responder = responder;

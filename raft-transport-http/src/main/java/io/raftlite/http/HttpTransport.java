@@ -37,6 +37,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final Router router = new Router();
     private final Object membership = new Object();
     private final Resources resources;
+    private final PeerBudgets budgets;
     /** Its connections, if it shares them with the transports of other groups. */
     private final @Nullable Links links;
 
@@ -117,6 +118,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         this.wire = wire;
         this.security = security;
         this.resources = resources;
+        this.budgets = links == null ? PeerBudgets.ofHeap() : links.budgets().part();
         this.links = links;
         this.group = group;
         this.leader = new LeaderMonitor(resources, id -> isClosed ? Optional.empty() : address(id), this::unreachable);
@@ -262,7 +264,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (links != null) {
             links.serve(group, handler);
         }
-        return new PeerHandler(this, all, responder, handler);
+        return new PeerHandler(this, all, responder, handler, budgets.messages());
     }
 
     /**
@@ -276,11 +278,13 @@ public final class HttpTransport implements Transport, AutoCloseable {
         return snapshotHandler(source, new TokenBucket(bytesPerSecond));
     }
 
-    SnapshotHandler snapshotHandler(SnapshotSource source, TokenBucket rate) {
+    /** Like {@link #snapshotHandler(SnapshotSource, long)}, with a rate limit that other transports may share. */
+    public SnapshotHandler snapshotHandler(SnapshotSource source, TokenBucket rate) {
         if (snapshots != null) {
             throw new IllegalStateException("this transport serves snapshots already");
         }
-        SnapshotHandler handler = new SnapshotHandler(source, admission(true), new Responder(self), rate);
+        SnapshotHandler handler = new SnapshotHandler(
+                source, admission(true), new Responder(self), rate, budgets.transfers(), resources.threads());
         snapshots = handler;
         return handler;
     }
@@ -291,7 +295,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * @param answers the memory budget for answers
      */
     public CallHandler callHandler(Callee callee, ByteBudget answers) {
-        return new CallHandler(callee, admission(true), new Responder(self), answers);
+        return new CallHandler(callee, admission(true), new Responder(self), budgets.calls(), answers);
     }
 
     /**

@@ -38,6 +38,7 @@ public final class Links implements AutoCloseable {
 
     private final Security security;
     private final Resources resources;
+    private final PeerBudgets budgets = PeerBudgets.ofHeap();
     private final Map<URI, NodeLinks> outgoing = new HashMap<>();
     private final Set<InboundLink> incoming = ConcurrentHashMap.newKeySet();
     private final Set<HttpTransport> transports = ConcurrentHashMap.newKeySet();
@@ -140,6 +141,10 @@ public final class Links implements AutoCloseable {
 
     synchronized void release(NodeLinks links) {
         links.release();
+    }
+
+    PeerBudgets budgets() {
+        return budgets;
     }
 
     Resources resources() {

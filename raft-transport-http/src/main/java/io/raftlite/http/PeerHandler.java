@@ -48,11 +48,17 @@ public final class PeerHandler implements HttpHandler {
     private final Admission admission;
     private final Responder responder;
     private final StreamHandler streams;
-    private final ByteBudget bodies = ByteBudget.ofHeap();
+    private final ByteBudget bodies;
     /** Asks for the body if the sender waits for that, as curl does with large bodies. */
     private final HttpHandler handler = new HttpContinueReadHandler(this::handle);
 
-    PeerHandler(HttpTransport transport, Admission admission, Responder responder, StreamHandler streams) {
+    PeerHandler(
+            HttpTransport transport,
+            Admission admission,
+            Responder responder,
+            StreamHandler streams,
+            ByteBudget bodies) {
+        this.bodies = bodies;
         this.transport = transport;
         this.admission = admission;
         this.responder = responder;

@@ -11,11 +11,12 @@ import io.undertow.util.Methods;
 import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,11 +47,23 @@ public final class SnapshotHandler implements HttpHandler {
     private final Admission admission;
     private final Responder responder;
     private final TokenBucket rate;
-    private final Semaphore slots = new Semaphore(MAX_TRANSFERS);
+    private final ByteBudget slots;
     private final Map<NodeId, HttpServerExchange> transfers = new ConcurrentHashMap<>();
-    private final ExecutorService threads = PlainHttp.threads("raft-http-snapshot");
+    private final Executor threads;
+    /** The threads that send for this handler now; guarded by itself. */
+    private final Set<Thread> senders = new HashSet<>();
 
-    SnapshotHandler(SnapshotSource source, Admission admission, Responder responder, TokenBucket rate) {
+    private volatile boolean isClosed;
+
+    SnapshotHandler(
+            SnapshotSource source,
+            Admission admission,
+            Responder responder,
+            TokenBucket rate,
+            ByteBudget slots,
+            Executor threads) {
+        this.slots = slots;
+        this.threads = threads;
         this.source = source;
         this.admission = admission;
         this.responder = responder;
@@ -69,16 +82,39 @@ public final class SnapshotHandler implements HttpHandler {
             return;
         }
         Optional<EntryId> last = last(exchange.getRequestPath());
+        ByteBudget.Share slot = slots.open();
         if (last.isEmpty()) {
             responder.refuse(
                     exchange,
                     Refusal.malformed("the path must be " + PATH_PREFIX + "INDEX-TERM, such as /snapshot/900-2"));
-        } else if (threads.isShutdown()) {
+        } else if (isClosed) {
             responder.refuse(exchange, Refusal.stopping());
-        } else if (!slots.tryAcquire()) {
+        } else if (!slot.take(1)) {
             responder.refuse(exchange, Refusal.tooManyTransfers(MAX_TRANSFERS));
         } else {
-            exchange.dispatch(threads, () -> transfer(exchange, headers.get(), last.get()));
+            exchange.dispatch(threads, () -> {
+                try (slot) {
+                    untilClosed(() -> transfer(exchange, headers.get(), last.get()));
+                }
+            });
+        }
+    }
+
+    /** Runs a transfer, and lets {@link #close} interrupt it. The thread may send for other groups later. */
+    private void untilClosed(Runnable transfer) {
+        Thread thread = Thread.currentThread();
+        synchronized (senders) {
+            senders.add(thread);
+            if (isClosed) {
+                thread.interrupt();
+            }
+        }
+        try {
+            transfer.run();
+        } finally {
+            synchronized (senders) {
+                senders.remove(thread);
+            }
         }
     }
 
@@ -120,7 +156,6 @@ public final class SnapshotHandler implements HttpHandler {
             Thread.currentThread().interrupt();
         } finally {
             transfers.remove(to, exchange);
-            slots.release();
         }
     }
 
@@ -216,6 +251,9 @@ public final class SnapshotHandler implements HttpHandler {
     }
 
     void close() {
-        threads.shutdownNow();
+        synchronized (senders) {
+            isClosed = true;
+            senders.forEach(Thread::interrupt);
+        }
     }
 }

@@ -23,6 +23,33 @@ class ByteBudgetTest {
     }
 
     @Test
+    void a_part_leaves_a_quarter_to_the_others_and_all_stay_within_the_whole() {
+        ByteBudget busy = budget.part();
+        ByteBudget quiet = budget.part();
+        ByteBudget.Share ofBusy = busy.open();
+
+        assertThat(ofBusy.take(76)).isFalse();
+        assertThat(ofBusy.take(75)).isTrue();
+        assertThat(busy.isUsedUp()).isTrue();
+        assertThat(quiet.isUsedUp()).isFalse();
+        assertThat(quiet.open().take(26)).isFalse();
+        assertThat(quiet.open().take(25)).isTrue();
+        assertThat(quiet.isUsedUp()).isTrue();
+
+        ofBusy.release(50);
+        assertThat(quiet.open().take(50)).isTrue();
+        ofBusy.close();
+        assertThat(busy.open().take(25)).isTrue();
+    }
+
+    @Test
+    void a_client_has_half_of_the_budget_in_all_parts_together() {
+        assertThat(budget.part().open("app").take(50)).isTrue();
+
+        assertThat(budget.part().open("app").take(1)).isFalse();
+    }
+
+    @Test
     void what_is_there_already_counts_even_beyond_the_limit() {
         ByteBudget.Share share = budget.open();
 

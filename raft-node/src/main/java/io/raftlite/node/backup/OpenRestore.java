@@ -43,6 +43,10 @@ public final class OpenRestore {
         return lastIndex;
     }
 
+    long maxBytes() {
+        return maxBytes;
+    }
+
     Pieces pieces() {
         return pieces;
     }

@@ -1,6 +1,7 @@
 package io.raftlite.node.backup;
 
 import com.google.gson.stream.JsonWriter;
+import io.raftlite.RaftException;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreCommand.Outcome;
 import io.raftlite.replica.Snapshot;
@@ -30,18 +31,16 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     /** The field of the status with the maximum size of a backup. */
     public static final String LIMIT = "restoreLimitBytes";
 
-    /** The old state, the backup, and the new state must fit into the heap together. */
-    private static final int SHARE_OF_HEAP = 4;
-
     /** Why the machine refused the backup whose last command has {@code index}. */
     public record Refusal(long index, IOException cause) {}
 
     private final String node;
     private final StateMachine machine;
     private final Optional<Path> rollbackDirectory;
-    private final long roomBytes;
+    private final RestoreBudget budget;
     private @Nullable OpenRestore open;
     private volatile long lastIndex;
+    private volatile long announcedBytes;
     private volatile @Nullable Refusal refusal;
 
     /**
@@ -50,17 +49,14 @@ public final class RestorableMachine implements StateMachine, MachineReport {
      * @param node the node's name in the log
      * @param rollbackDirectory holds the copy of the old state during a restore; empty for a machine that changes
      *     nothing before it has read all of a backup
+     * @param budget limits the backups that this node accepts as leader
      */
-    public RestorableMachine(String node, StateMachine machine, Optional<Path> rollbackDirectory) {
-        this(node, machine, rollbackDirectory, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
-    }
-
-    /** @param roomBytes the maximum size of a backup that this node accepts as leader */
-    RestorableMachine(String node, StateMachine machine, Optional<Path> rollbackDirectory, long roomBytes) {
+    public RestorableMachine(
+            String node, StateMachine machine, Optional<Path> rollbackDirectory, RestoreBudget budget) {
         this.node = node;
         this.machine = machine;
         this.rollbackDirectory = rollbackDirectory;
-        this.roomBytes = roomBytes;
+        this.budget = budget;
     }
 
     /** Returns the state of an application's machine, which may be wrong and return none. */
@@ -80,7 +76,7 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     /** Returns the maximum size of a backup that this node can hold beside the old and the new state. */
     public long roomBytes() {
-        return roomBytes;
+        return budget.limitBytes();
     }
 
     /** Returns whether a restore writes a copy of the old state to the disk. */
@@ -95,17 +91,36 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     @Override
     public void write(JsonWriter json) throws IOException {
-        json.name(LIMIT).value(roomBytes);
+        json.name(LIMIT).value(roomBytes());
         json.name(VERSION).value(machine.commandVersion());
     }
 
     @Override
     public void validate(ByteBuffer command) {
         if (RestoreCommand.isReserved(command)) {
-            RestoreCommand.validate(command, roomBytes);
+            RestoreCommand.validate(command, roomBytes());
+            requireBudget(command);
         } else {
             machine.validate(command);
         }
+    }
+
+    /** Pieces are checked too, because the leaders of two groups may have accepted the beginnings at the same time. */
+    private void requireBudget(ByteBuffer command) {
+        int kindAt = command.position() + RestoreCommand.MARK_BYTES;
+        byte kind = command.get(kindAt);
+        long bytes = kind == RestoreCommand.BEGIN ? command.getLong(kindAt + 1) : announcedBytes;
+        if (kind != RestoreCommand.DROP && !budget.fits(this, bytes)) {
+            throw new RaftException.Rejected(
+                    RaftException.Rejected.Reason.CONFLICT,
+                    "other groups of this node restore backups, and the heap cannot hold this one too; restore one"
+                            + " group after the other. The state is unchanged");
+        }
+    }
+
+    /** Leaves the budget to the other groups, because this one has stopped. */
+    public void release() {
+        budget.release(this);
     }
 
     @Override
@@ -140,12 +155,16 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     private Outcome goOn(OpenRestore restore) {
         open = restore;
         lastIndex = restore.lastIndex();
+        announcedBytes = restore.maxBytes();
+        budget.hold(this, announcedBytes);
         return Outcome.TAKEN;
     }
 
     private void forget() {
         open = null;
         lastIndex = OpenRestore.NONE;
+        announcedBytes = 0;
+        budget.release(this);
     }
 
     private Outcome take(long index, ByteBuffer command, boolean isLast) {
@@ -156,8 +175,13 @@ public final class RestorableMachine implements StateMachine, MachineReport {
         if (!isLast) {
             return goOn(restore);
         }
-        forget();
-        return replaceState(index, restore.pieces());
+        open = null;
+        lastIndex = OpenRestore.NONE;
+        try {
+            return replaceState(index, restore.pieces());
+        } finally {
+            forget();
+        }
     }
 
     private Outcome drop(long index) {

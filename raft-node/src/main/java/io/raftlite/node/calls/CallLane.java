@@ -187,14 +187,19 @@ final class CallLane implements AutoCloseable {
         return attempts;
     }
 
+    /** Returns why a call is refused. Otherwise its memory is reserved, and it must be opened. */
     private Optional<RaftException> refusal(Call call) {
         if (isClosed) {
             return Optional.of(site.stopped());
         }
-        return hasRoom(call)
+        if (!hasRoom(call)) {
+            return Optional.of(new RaftException.Overloaded(open.size() + " calls of this node with " + openBytes
+                    + " bytes are waiting for answers already; nothing was done"));
+        }
+        return site.reserve(call.sizeBytes())
                 ? Optional.empty()
-                : Optional.of(new RaftException.Overloaded(open.size() + " calls of this node with " + openBytes
-                        + " bytes are waiting for answers already; nothing was done"));
+                : Optional.of(new RaftException.Overloaded(
+                        "too many calls of the groups of this node are waiting for results already; nothing was done"));
     }
 
     private boolean hasRoom(Call call) {
@@ -218,6 +223,7 @@ final class CallLane implements AutoCloseable {
     private boolean end(CallAttempts attempts) {
         open.remove(attempts);
         openBytes -= attempts.call().sizeBytes();
+        site.release(attempts.call().sizeBytes());
         attempts.end();
         probe = attempts == probe ? null : probe;
         return hasWaiting && dequeue(attempts);

@@ -33,6 +33,14 @@ public interface CallSite {
      */
     CompletableFuture<List<CompletableFuture<Applied>>> send(NodeId leader, List<Call> calls);
 
+    /** Takes the memory for a call of this size from the budget that the groups of the node share, if enough is left. */
+    default boolean reserve(long bytes) {
+        return true;
+    }
+
+    /** Gives back what {@link #reserve} has taken for a call. */
+    default void release(long bytes) {}
+
     /** Returns why calls fail once this node is stopping. */
     RaftException stopped();
 

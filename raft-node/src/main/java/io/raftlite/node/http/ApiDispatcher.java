@@ -66,7 +66,7 @@ public final class ApiDispatcher implements HttpHandler {
         this.room = room;
         this.pace = pace;
         this.adminLog = new AdminLog(host.name());
-        this.transfers = new Transfers(spoolDirectory, pace, host);
+        this.transfers = new Transfers(spoolDirectory, pace, host, room);
         this.routes = List.copyOf(routes);
         this.router = Router.of(routes);
     }

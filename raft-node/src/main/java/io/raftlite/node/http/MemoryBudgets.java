@@ -8,12 +8,20 @@ import io.raftlite.http.ByteBudget;
  *
  * @param requests for the bodies of requests
  * @param answers for the bodies of answers, until they are read
+ * @param uploads counts the backups that are being received
+ * @param downloads counts the backups that are being sent; slow uploads must not keep operators from taking one
  */
-public record MemoryBudgets(ByteBudget requests, ByteBudget answers) {
+public record MemoryBudgets(ByteBudget requests, ByteBudget answers, ByteBudget uploads, ByteBudget downloads) {
     public static final String FULL = "too many large requests or answers are open";
 
     public static MemoryBudgets ofHeap() {
-        return new MemoryBudgets(ByteBudget.ofHeap(), ByteBudget.ofHeap());
+        return new MemoryBudgets(
+                ByteBudget.ofHeap(), ByteBudget.ofHeap(), new ByteBudget(Transfers.MAX), new ByteBudget(Transfers.MAX));
+    }
+
+    /** Returns the budgets of one group; see {@link ByteBudget#part}. */
+    public MemoryBudgets part() {
+        return new MemoryBudgets(requests.part(), answers.part(), uploads.part(), downloads.part());
     }
 
     /** Returns whether there is memory for {@code count} short answers of a batch. */

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.http.ByteBudget;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.node.storage.DataDirectory;
 import io.undertow.server.HttpServerExchange;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,14 +30,13 @@ public final class Transfers {
     private final Path spoolDirectory;
     private final ClientPace pace;
     private final Host host;
-    // Slow senders must not keep operators from taking a backup.
-    private final Semaphore receivers = new Semaphore(MAX);
-    private final Semaphore senders = new Semaphore(MAX);
+    private final MemoryBudgets budgets;
     /** Not the server's threads: peers need them, and a client may read a backup slowly. */
     private static final Executor THREADS = PlainHttp.threads("raft-transfer");
 
     /** @param spoolDirectory holds the bodies that are too large for memory */
-    Transfers(Path spoolDirectory, ClientPace pace, Host host) {
+    Transfers(Path spoolDirectory, ClientPace pace, Host host, MemoryBudgets budgets) {
+        this.budgets = budgets;
         this.spoolDirectory = spoolDirectory;
         this.pace = pace;
         this.host = host;
@@ -52,7 +51,8 @@ public final class Transfers {
             HttpServerExchange exchange,
             Function<Path, CompletableFuture<Answer>> handler,
             Consumer<CompletableFuture<Answer>> answered) {
-        if (!receivers.tryAcquire()) {
+        ByteBudget.Share slot = budgets.uploads().open();
+        if (!slot.take(1)) {
             Answers.send(exchange, tooMany("restores"));
             return;
         }
@@ -62,7 +62,7 @@ public final class Transfers {
             try {
                 answer = spool(exchange, handler);
             } finally {
-                receivers.release();
+                slot.close();
             }
             answered.accept(answer);
         });
@@ -123,7 +123,8 @@ public final class Transfers {
      * together with everything changed since, and a client may take hours to read it.
      */
     void send(HttpServerExchange exchange, Answer answer, Answer.Stream stream) {
-        if (!senders.tryAcquire()) {
+        ByteBudget.Share slot = budgets.downloads().open();
+        if (!slot.take(1)) {
             Answers.send(exchange, tooMany("backups"));
             return;
         }
@@ -145,7 +146,7 @@ public final class Transfers {
                 logger.warn("cannot store an answer path={}", exchange.getRequestPath(), failure);
                 Answers.send(exchange, notKept(failure));
             } finally {
-                senders.release();
+                slot.close();
             }
         });
     }

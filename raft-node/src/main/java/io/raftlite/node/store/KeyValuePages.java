@@ -35,7 +35,7 @@ final class KeyValuePages {
         TransactionHandlers transactions = new TransactionHandlers(node, members, writes);
         StoreHandlers store = new StoreHandlers(node, members, gateway, machine, writes, transactions);
         Restore restore = new Restore(node, members, care.loads());
-        Watches watches = new Watches(node, machine.history());
+        Watches watches = new Watches(node, machine.history(), machine.budgets().watches());
         machine.countWatchers(watches::count);
         return Stream.of(
                         routes(store, restore),

@@ -38,7 +38,8 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
 
     private final ChangeHistory history;
     private final KeyValueMachine machine;
-    private final MemoryBudgets room = MemoryBudgets.ofHeap();
+    private final MemoryBudgets room;
+    private final StoreBudgets budgets;
     private final StoreRoom storeRoom;
     private final CommandSupport support = new CommandSupport();
     private final NextExpiry nextExpiry;
@@ -51,14 +52,25 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
 
     /** @param name the node's name in the log */
     StoreMachine(String name) {
-        this(name, new StoreBudgets());
+        this(name, new StoreBudgets(), MemoryBudgets.ofHeap());
     }
 
-    StoreMachine(String name, StoreBudgets shared) {
-        this(StoreRoom.ofHeap(name), new ChangeHistory(shared.history()), System::nanoTime);
+    StoreMachine(String name, StoreBudgets shared, MemoryBudgets room) {
+        this(StoreRoom.ofHeap(name), new ChangeHistory(shared.history()), System::nanoTime, shared, room);
     }
 
     StoreMachine(StoreRoom storeRoom, ChangeHistory history, LongSupplier nanoTime) {
+        this(storeRoom, history, nanoTime, new StoreBudgets(), MemoryBudgets.ofHeap());
+    }
+
+    private StoreMachine(
+            StoreRoom storeRoom,
+            ChangeHistory history,
+            LongSupplier nanoTime,
+            StoreBudgets budgets,
+            MemoryBudgets room) {
+        this.budgets = budgets;
+        this.room = room;
         this.storeRoom = storeRoom;
         this.history = history;
         this.machine = new KeyValueMachine(history);
@@ -68,6 +80,11 @@ final class StoreMachine implements StateMachine, MachineReport, MachineRestore 
     /** Returns the memory budgets for requests and answers. */
     MemoryBudgets room() {
         return room;
+    }
+
+    /** Returns the limits that it shares with the other stores of its node. */
+    StoreBudgets budgets() {
+        return budgets;
     }
 
     /** Returns the memory use and the limit of the store. */

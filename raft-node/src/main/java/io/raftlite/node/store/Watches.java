@@ -41,11 +41,6 @@ final class Watches implements ChangeHistory.Follower {
 
     private static final long IDLE_SECONDS = 10;
 
-    /** For the messages that wait for clients. */
-    private static final int SHARE_OF_HEAP = 16;
-
-    private static final long MIN_WAITING_BYTES = 16 << 20;
-
     /** For the messages that wait for one client, before it must read the history at its own pace. */
     private static final int MIN_ROOM_BYTES = 4 << 10;
 
@@ -53,7 +48,7 @@ final class Watches implements ChangeHistory.Follower {
 
     private final Supplier<CompletableFuture<Applied>> hasAll;
     private final ChangeHistory history;
-    private final long maxWaitingBytes;
+    private final WatchBudget.Share budget;
     private final long progressMillis;
     private final ScheduledThreadPoolExecutor thread;
     private final WatchTopics topics = new WatchTopics();
@@ -73,29 +68,29 @@ final class Watches implements ChangeHistory.Follower {
     private boolean isAsking;
     private boolean isClosed;
 
-    Watches(ServedNode node, ChangeHistory history) {
+    Watches(ServedNode node, ChangeHistory history, WatchBudget budget) {
         this(
                 node,
                 history,
                 () -> node.calls().read(Query.load(), Consistency.LINEARIZABLE, 0),
-                Math.max(MIN_WAITING_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP),
+                budget,
                 PROGRESS_MILLIS);
     }
 
     /**
      * @param hasAll completes when this node has applied everything that was acknowledged before
-     * @param maxWaitingBytes how much may wait for clients that do not read
+     * @param budget limits how much may wait for clients that do not read
      * @param progressMillis how often clients hear something although nothing changes
      */
     Watches(
             ServedNode node,
             ChangeHistory history,
             Supplier<CompletableFuture<Applied>> hasAll,
-            long maxWaitingBytes,
+            WatchBudget budget,
             long progressMillis) {
         this.hasAll = hasAll;
         this.history = history;
-        this.maxWaitingBytes = maxWaitingBytes;
+        this.budget = budget.new Share();
         this.progressMillis = progressMillis;
         this.thread = new ScheduledThreadPoolExecutor(1, task -> {
             Thread daemon = new Thread(task, "raft-watch-" + node.report().name());
@@ -181,6 +176,7 @@ final class Watches implements ChangeHistory.Follower {
         tell();
         topics.open(watcher.scope()).watchers().add(watcher);
         if (progress == null) {
+            budget.watched(true);
             progress = thread.scheduleWithFixedDelay(
                     () -> run(this::confirm, () -> {}), progressMillis, progressMillis, TimeUnit.MILLISECONDS);
         }
@@ -194,6 +190,7 @@ final class Watches implements ChangeHistory.Follower {
         if (topics.isEmpty() && progress != null) {
             progress.cancel(false);
             progress = null;
+            budget.watched(false);
         }
     }
 
@@ -296,7 +293,7 @@ final class Watches implements ChangeHistory.Follower {
                 return;
             }
             told = next;
-            long share = maxWaitingBytes / (1 + count());
+            long share = budget.reservedBytes() / (1 + count());
             int room = (int) Math.max(MIN_ROOM_BYTES, Math.min(MAX_ROOM_BYTES, share));
             for (WatchTopic topic : changed) {
                 sends(topic.newsLength());
@@ -315,13 +312,18 @@ final class Watches implements ChangeHistory.Follower {
      */
     private void sends(int length) {
         uncountedBytes += length;
-        if (uncountedBytes < maxWaitingBytes / 4) {
-            return;
+        if (uncountedBytes >= budget.reservedBytes() / 4) {
+            limitWaiting();
         }
+    }
+
+    private void limitWaiting() {
         uncountedBytes = 0;
         List<WatchTopic> all = topics.all();
-        if (all.stream().mapToLong(WatchTopic::waitingBytes).sum() > maxWaitingBytes) {
-            logger.warn("disconnects clients that watch keys, but do not read bytes={}", maxWaitingBytes);
+        long waitingBytes = all.stream().mapToLong(WatchTopic::waitingBytes).sum();
+        budget.count(waitingBytes);
+        if (budget.isExceeded()) {
+            logger.warn("disconnects clients that watch keys, but do not read bytes={}", waitingBytes);
             all.stream()
                     .flatMap(topic -> topic.watchers().stream())
                     .map(Watcher::stream)
@@ -358,6 +360,8 @@ final class Watches implements ChangeHistory.Follower {
                 .map(Watcher::stream)
                 .filter(client -> client.ageNanos(now) > MAX_AGE_NANOS)
                 .forEach(EventStream::end);
+        // Other stores may need the memory by now, although nothing was sent here.
+        limitWaiting();
         if (isAsking) {
             return;
         }
@@ -396,6 +400,7 @@ final class Watches implements ChangeHistory.Follower {
                 () -> {
                     isClosed = true;
                     endAll();
+                    budget.watched(false);
                 },
                 () -> {});
         thread.shutdown();

@@ -30,7 +30,7 @@ class WatchesTest {
     @BeforeEach
     void start() throws Exception {
         node = OneNode.withoutPages();
-        watches = new Watches(node.node(), node.machine().history(), this::read, 100_000, 3_000);
+        watches = new Watches(node.node(), node.machine().history(), this::read, new WatchBudget(100_000), 3_000);
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class WatchesTest {
             asked.release();
             return hasAll.thenCompose(done -> read());
         };
-        Watches careful = new Watches(node.node(), node.machine().history(), late, 100_000, 10);
+        Watches careful = new Watches(node.node(), node.machine().history(), late, new WatchBudget(100_000), 10);
         Undertow server = serve(careful, "a");
         try (Socket client = request(server)) {
             BufferedReader answer =

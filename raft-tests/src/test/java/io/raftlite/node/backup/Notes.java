@@ -19,7 +19,8 @@ public final class Notes implements StateMachine {
 
     /** Returns a machine that can restore backups; its short-lived copies are in the temporary directory. */
     static RestorableMachine restorable(StateMachine notes) {
-        return new RestorableMachine("A", notes, Optional.of(Path.of(System.getProperty("java.io.tmpdir"))));
+        return new RestorableMachine(
+                "A", notes, Optional.of(Path.of(System.getProperty("java.io.tmpdir"))), RestoreBudget.ofHeap());
     }
 
     public static ByteBuffer bytes(String text) {

@@ -36,7 +36,27 @@ class RestorableMachineTest {
     private long index;
 
     private static RestorableMachine machine() {
-        return new RestorableMachine("A", new Notes(), Optional.of(directory), ROOM_BYTES);
+        return new RestorableMachine("A", new Notes(), Optional.of(directory), new RestoreBudget(ROOM_BYTES));
+    }
+
+    @Test
+    void restores_of_several_groups_must_fit_into_the_heap_together() {
+        RestoreBudget budget = new RestoreBudget(ROOM_BYTES);
+        RestorableMachine one = new RestorableMachine("A/one", new Notes(), Optional.of(directory), budget);
+        RestorableMachine other = new RestorableMachine("A/other", new Notes(), Optional.of(directory), budget);
+        one.apply(1, RestoreCommand.begin(600));
+
+        other.validate(RestoreCommand.begin(400));
+        one.validate(RestoreCommand.begin(ROOM_BYTES));
+        assertThatThrownBy(() -> other.validate(RestoreCommand.begin(401))).hasMessageContaining("other groups");
+
+        // Another node has led this group, and accepted the restore.
+        other.apply(1, RestoreCommand.begin(401));
+        assertThatThrownBy(() -> other.validate(piece(1, 0, "a", false))).hasMessageContaining("other groups");
+
+        one.validate(RestoreCommand.drop(1));
+        one.apply(2, RestoreCommand.drop(1));
+        other.validate(piece(1, 0, "a", false));
     }
 
     private long begin() {
@@ -131,7 +151,8 @@ class RestorableMachineTest {
 
     @Test
     void a_copy_of_the_old_state_that_fails_halts_the_node_only_if_the_backup_is_unreadable_too() {
-        RestorableMachine noDisk = new RestorableMachine("A", new Notes(), Optional.of(directory.resolve("gone")));
+        RestorableMachine noDisk =
+                new RestorableMachine("A", new Notes(), Optional.of(directory.resolve("gone")), RestoreBudget.ofHeap());
         noDisk.apply(1, RestoreCommand.begin(100));
 
         assertThat(Outcome.decode(noDisk.apply(2, piece(1, 0, "new", true)))).isEqualTo(Outcome.TAKEN);
@@ -145,7 +166,7 @@ class RestorableMachineTest {
     void the_old_state_is_in_a_file_while_the_machine_reads_the_backup() {
         List<String> copies = new ArrayList<>();
         Spy spy = new Spy(copies);
-        RestorableMachine large = new RestorableMachine("A", spy, Optional.of(directory));
+        RestorableMachine large = new RestorableMachine("A", spy, Optional.of(directory), RestoreBudget.ofHeap());
         large.apply(1, RestoreCommand.begin(100));
 
         large.apply(2, piece(1, 0, "new", true));

@@ -1,0 +1,55 @@
+package io.raftlite.node.store;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Limits the messages that wait for the watchers of all stores of a node. Thread-safe. */
+final class WatchBudget {
+    private static final int SHARE_OF_HEAP = 16;
+    private static final long MIN_BYTES = 16 << 20;
+
+    private final long limitBytes;
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicInteger watchedStores = new AtomicInteger();
+
+    WatchBudget(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    static WatchBudget ofHeap() {
+        return new WatchBudget(Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+    }
+
+    /** The use of one store. Not thread-safe. */
+    final class Share {
+        private boolean isWatched;
+        private long bytes;
+
+        /** Sets whether the store has watchers. */
+        void watched(boolean isWatchedNow) {
+            if (isWatched != isWatchedNow) {
+                isWatched = isWatchedNow;
+                watchedStores.addAndGet(isWatched ? 1 : -1);
+            }
+            if (!isWatched) {
+                count(0);
+            }
+        }
+
+        /** Returns how much may wait in this store, whatever the others do. */
+        long reservedBytes() {
+            return limitBytes / Math.max(1, watchedStores.get());
+        }
+
+        /** Sets how much waits in this store. */
+        void count(long now) {
+            waitingBytes.addAndGet(now - bytes);
+            bytes = now;
+        }
+
+        /** Returns whether the node is beyond its limit, and this store beyond its share. */
+        boolean isExceeded() {
+            return waitingBytes.get() > limitBytes && bytes > reservedBytes();
+        }
+    }
+}
