@@ -6,6 +6,6 @@ enum Purpose {
     MESSAGE,
     /** The state of a machine, which must behave afterwards as if it had never been written. */
     SNAPSHOT,
-    /** The state of a machine for its digest: like a message, but never read, so any comparator is accepted. */
+    /** The state of a machine for its digest: like a message, but never restored, so any comparator is accepted. */
     COMPARISON
 }

@@ -152,6 +152,15 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         restore(states().read(snapshot));
     }
 
+    /**
+     * Decodes a snapshot and discards the result; a node does so before it commits a restore. Thread-safe.
+     *
+     * @throws OutOfMemoryError if that state does not fit into the heap beside the current one
+     */
+    public final void decodeOnTrial(InputStream snapshot) throws IOException {
+        var unused = canonicalStates.read(snapshot);
+    }
+
     /** The first call comes before any change of the state, and after the constructor of the subclass. */
     private Codec<S> states() {
         if (states == null) {

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.Backups;
 import io.raftlite.node.backup.MachineRestore;
@@ -11,11 +12,14 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.TypedMachine;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -118,6 +122,26 @@ final class NodeBackups implements Backups.Source {
         Snapshot state = Backups.prepared(node.read(() -> RestorableMachine.captured(application)));
         RestoreRoom.require(node, machine.restorable().orElseThrow(), maxBytes, state);
         return new PieceRestore(maxBytes, this::refusal);
+    }
+
+    /**
+     * The objects of a typed state may take ten times the size of their backup. After the commit, a full heap would halt
+     * every member, again at each restart.
+     */
+    @Override
+    public void requireHeapFor(Path file) {
+        if (!(application instanceof TypedMachine<?, ?, ?> typed)) {
+            return;
+        }
+        try (InputStream content = Backup.content(file)) {
+            typed.decodeOnTrial(content);
+        } catch (IOException unreadable) {
+            // The restore itself refuses an unreadable backup, with the reason.
+        } catch (OutOfMemoryError tooLarge) {
+            throw new RaftException.Rejected(
+                    "the state in the backup does not fit into the heap beside the current one;"
+                            + " give every node a larger heap (-Xmx), or restore into a new cluster. Nothing was done");
+        }
     }
 
     /** All members refuse the same backup, so this node's machine gives the reason once it has applied that index. */

@@ -99,6 +99,34 @@ class TypedMachineTest {
         protected void restore(Long state) {}
     }
 
+    /** Stands for a state that does not fit into the heap a second time. */
+    record Huge(int count) {
+        private static volatile boolean isHeapFull;
+
+        Huge {
+            if (isHeapFull) {
+                throw new OutOfMemoryError("Java heap space");
+            }
+        }
+    }
+
+    private static final class HugeStock extends TypedMachine<Integer, Integer, Huge> {
+        private final Huge state = new Huge(7);
+
+        @Override
+        protected Integer apply(Integer command) {
+            return state.count();
+        }
+
+        @Override
+        protected Huge state() {
+            return state;
+        }
+
+        @Override
+        protected void restore(Huge restored) {}
+    }
+
     @TempDir
     Path data;
 
@@ -178,6 +206,26 @@ class TypedMachineTest {
                 .join();
 
         assertThat(remote.read(new Left("fig")).join()).isEqualTo(1);
+    }
+
+    @Test
+    void a_backup_whose_objects_do_not_fit_into_the_heap_is_refused_before_the_commit() throws Exception {
+        node.close();
+        HugeStock huge = new HugeStock();
+        node = RaftNode.start(
+                NodeConfig.builder("huge", "A", Map.of("A", address)).inMemory().build(), huge);
+        node.ready().join();
+        Path backup = data.resolve("backup");
+        node.backup(backup);
+
+        Huge.isHeapFull = true;
+        try {
+            assertThatThrownBy(() -> node.restore(backup)).hasMessageContaining("larger heap");
+        } finally {
+            Huge.isHeapFull = false;
+        }
+
+        assertThat(node.submit(huge, 0).join()).isEqualTo(7);
     }
 
     @Test

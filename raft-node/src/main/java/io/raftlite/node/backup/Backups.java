@@ -41,6 +41,9 @@ public final class Backups {
          * @throws RaftException.Rejected if a member cannot hold it
          */
         MachineRestore restore(long maxBytes) throws IOException;
+
+        /** Throws {@link RaftException.Rejected} if the state in a verified backup is known not to fit into the heap. */
+        default void requireHeapFor(Path file) {}
     }
 
     /** A state, and the index up to which it has all entries. */
@@ -100,8 +103,10 @@ public final class Backups {
     }
 
     private long bringIn(Path file) throws IOException {
+        MachineRestore restore = node.restore(Files.size(file));
+        node.requireHeapFor(file);
         try (InputStream content = Backup.content(file)) {
-            return node.restore(Files.size(file)).restore(content, new Log());
+            return restore.restore(content, new Log());
         }
     }
 
