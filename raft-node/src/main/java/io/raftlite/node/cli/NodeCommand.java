@@ -152,10 +152,10 @@ public final class NodeCommand {
         return serve(read.config(), backups, err);
     }
 
-    /** Warns if clients and peers could take all file descriptors, because the node halts if it cannot open its log. */
+    /** Warns if clients and peers could take all file descriptors, because writes wait while the log cannot open a file. */
     static Optional<String> warningOfFewFiles(int clients) {
         return clients < FEW_CLIENTS
-                ? Optional.of("may open so few files that its clients could halt it; raise the limit: ulimit -n 1024")
+                ? Optional.of("may open so few files that its clients could stall it; raise the limit: ulimit -n 1024")
                 : Optional.empty();
     }
 
