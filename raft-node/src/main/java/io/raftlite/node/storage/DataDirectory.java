@@ -92,7 +92,7 @@ public final class DataDirectory implements AutoCloseable {
             FileDisk disk = new FileDisk(directory, diskFailure::complete);
             boolean isNew = !disk.list().contains(IdentityFile.NAME);
             if (isNew) {
-                forceParents(directory);
+                forceParents(directory, part == null || !part.hasDurableParent());
             }
             long firstBytes = part == null ? SEGMENT_BYTES : GroupsDirectory.FIRST_SEGMENT_BYTES;
             IdentityFile identity = isNew ? create(disk, birth, firstBytes) : read(disk);
@@ -106,6 +106,9 @@ public final class DataDirectory implements AutoCloseable {
             }
             WriteAheadLog log =
                     part.open(disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, part));
+            if (isNew) {
+                part.created();
+            }
             lock.close();
             return new DataDirectory(
                     directory, () -> part.end(disk, identity.incarnation()), identity, isNew, log, diskFailure);
@@ -255,8 +258,10 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Makes a new directory durable, with all parents that may have been created for it. If a parent cannot be opened,
      * because the user may only search it, that is left to the file system.
+     *
+     * @param all false if only the name of the directory itself is new
      */
-    private static void forceParents(Path directory) throws IOException {
+    private static void forceParents(Path directory, boolean all) throws IOException {
         for (Path parent = directory.toAbsolutePath().getParent(); parent != null; parent = parent.getParent()) {
             try {
                 new FileDisk(parent).forceDirectory();
@@ -265,6 +270,9 @@ public final class DataDirectory implements AutoCloseable {
                     throw closed;
                 }
                 logger.debug("[DISK] {} cannot be flushed: {}", parent, closed.toString());
+            }
+            if (!all) {
+                return;
             }
         }
     }

@@ -60,6 +60,9 @@ public final class GroupsDirectory implements AutoCloseable {
     private final AtomicLong begunRounds = new AtomicLong();
     private final Set<String> open = ConcurrentHashMap.newKeySet();
 
+    /** Whether the directory of all groups is known to be durable, with its parents. */
+    private volatile boolean isGroupsDurable;
+
     /** The last round that has come to its end, and its result. Only the settler uses them. */
     private long endedRound;
 
@@ -307,6 +310,15 @@ public final class GroupsDirectory implements AutoCloseable {
 
         Executor writer() {
             return writer;
+        }
+
+        boolean hasDurableParent() {
+            return isGroupsDurable;
+        }
+
+        /** Records that the group's directory was created, with an fsync of each parent. */
+        void created() {
+            isGroupsDurable = true;
         }
 
         CompletableFuture<IOException> diskFailure() {
