@@ -48,6 +48,7 @@ record GroupHost(
         String name = config.name();
         Optional<GroupsDirectory> disk = open(config);
         Links links = new Links(name, config.electionTimeout(), security.calls());
+        config.members().keySet().forEach(links::addNode);
         SharedThreads workers = new SharedThreads(task -> new NodeThread(task, "raft-work-" + name));
         // The network goes first, so that the peers write their logs while this node writes its own.
         List<RoundLoop> loops = Stream.generate(
