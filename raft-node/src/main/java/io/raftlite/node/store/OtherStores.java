@@ -167,7 +167,10 @@ final class OtherStores {
 
     /** Returns the limit of the smallest voter. The cluster does not need the other members, so they set no limit. */
     long limitBytes() {
-        Configuration configuration = node.status().configuration();
+        return limitBytes(node.status().configuration());
+    }
+
+    long limitBytes(Configuration configuration) {
         return configuration.members().stream()
                 .filter(member -> configuration.isVoter(member.id()))
                 .mapToLong(member -> told.getOrDefault(member.address(), Told.NOTHING).limitBytes)

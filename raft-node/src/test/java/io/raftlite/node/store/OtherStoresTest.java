@@ -3,7 +3,9 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.api.FakeLeader;
 import io.raftlite.node.kv.Kind;
@@ -33,6 +35,13 @@ class OtherStoresTest {
         cluster.node().change(ConfigurationChange.of(step)).join();
     }
 
+    /** Only voters set the limit, and a fake member cannot become one. */
+    private static Configuration asVoters(OneNode cluster) {
+        return Configuration.ofMembers(cluster.node().status().configuration().members().stream()
+                .map(member -> member.as(Member.Kind.VOTER))
+                .toList());
+    }
+
     private static void askUntil(OtherStores others, Runnable assertion) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             others.ask();
@@ -54,7 +63,8 @@ class OtherStoresTest {
             others.ask();
 
             assertThat(others.level()).isEqualTo(Kind.FIRST_LEVEL);
-            assertThat(others.limitBytes()).isEqualTo(1_000);
+            assertThat(others.limitBytes(asVoters(cluster))).isEqualTo(1_000);
+            assertThat(others.limitBytes()).as("beside a learner").isEqualTo(Long.MAX_VALUE);
         }
     }
 
@@ -69,7 +79,7 @@ class OtherStoresTest {
             askUntil(others, () -> {
                 assertThat(others.level()).isEqualTo(7);
                 // There is room for 700 bytes beside the 50 of this store.
-                assertThat(others.limitBytes()).isEqualTo(750);
+                assertThat(others.limitBytes(asVoters(cluster))).isEqualTo(750);
             });
         }
     }
