@@ -14,7 +14,6 @@ import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,9 +41,6 @@ public final class ApiDispatcher implements HttpHandler {
 
     private static final Pattern PACKED = Pattern.compile("(?i)(x-)?(gzip|compress)|deflate|br|zstd|.*,.*");
 
-    /** Slower than any usual connection. */
-    private static final ClientPace PACE = new ClientPace(Duration.ofSeconds(30), 64 << 10);
-
     private final List<Route> routes;
     private final Router router;
     private final Host host;
@@ -58,7 +54,7 @@ public final class ApiDispatcher implements HttpHandler {
      * @param spoolDirectory holds the bodies that are too large for memory
      */
     public ApiDispatcher(List<Route> routes, Host host, MemoryBudgets room, Path spoolDirectory) {
-        this(routes, host, room, spoolDirectory, PACE);
+        this(routes, host, room, spoolDirectory, ClientPace.USUAL);
     }
 
     ApiDispatcher(List<Route> routes, Host host, MemoryBudgets room, Path spoolDirectory, ClientPace pace) {
