@@ -77,7 +77,7 @@ final class BatchCaller {
 
         @Override
         public @Nullable GroupBatch take(int maxCommands, int maxBytes) {
-            List<Call> calls = BatchCaller.take(this, maxCommands, maxBytes);
+            List<Call> calls = BatchCaller.this.take(this, maxCommands, maxBytes);
             return calls.isEmpty() ? null : batch(way, calls, () -> resume(this));
         }
     }
@@ -179,12 +179,12 @@ final class BatchCaller {
         }
     }
 
-    private static List<Call> take(Gathering gathering) {
+    private List<Call> take(Gathering gathering) {
         return take(gathering, MAX_COMMANDS, MAX_BYTES);
     }
 
     /** Takes the next batch; an empty one if nothing waits. */
-    private static List<Call> take(Gathering gathering, int maxCommands, int maxBytes) {
+    private List<Call> take(Gathering gathering, int maxCommands, int maxBytes) {
         List<Call> batch = new ArrayList<>();
         List<Call> late;
         synchronized (gathering) {
@@ -207,7 +207,8 @@ final class BatchCaller {
             gathering.isCarried = !batch.isEmpty();
         }
         if (!late.isEmpty()) {
-            giveUp(late);
+            // Their callbacks may block, and this thread holds the batches of other groups.
+            caller.executeApart(() -> giveUp(late));
         }
         return batch;
     }

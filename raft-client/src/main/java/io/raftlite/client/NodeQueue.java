@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ final class NodeQueue {
 
     /** A node that refuses common requests may be upgraded. */
     private static final long REFUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The time for which the callbacks of a request may keep its later responses unread. */
+    private static final long MAX_CALLBACK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int SMOOTHING = 8;
 
@@ -120,6 +124,9 @@ final class NodeQueue {
     private final class Sender {
         private final long sinceNanos = System.nanoTime();
 
+        /** The time spent in callbacks so far. Short ones add up, although {@link AnswerDelivery} notices none of them. */
+        private final AtomicLong callbackNanos = new AtomicLong();
+
         private void send() {
             List<GroupBatch> batches = takeBatches();
             // More groups may wait than one request takes.
@@ -157,11 +164,31 @@ final class NodeQueue {
 
         private void deliver(GroupsRequest request, GroupBatch.@Nullable Outcome first) {
             for (GroupBatch.Outcome outcome = first; outcome != null; outcome = request.next()) {
-                if (!outcome.deliver(() -> deliver(request, request.next()))) {
+                if (!deliverOne(request, outcome)) {
                     return;
                 }
             }
             end();
+        }
+
+        /** Returns whether this thread must read the next response. */
+        private boolean deliverOne(GroupsRequest request, GroupBatch.Outcome outcome) {
+            if (callbackNanos.get() > MAX_CALLBACK_NANOS) {
+                caller.executeApart(() -> {
+                    var unused = outcome.deliver(() -> {});
+                });
+                return true;
+            }
+            long begunNanos = System.nanoTime();
+            Runnable count = () -> callbackNanos.addAndGet(System.nanoTime() - begunNanos);
+            boolean keepsDuty = outcome.deliver(() -> {
+                count.run();
+                deliver(request, request.next());
+            });
+            if (keepsDuty) {
+                count.run();
+            }
+            return keepsDuty;
         }
 
         private void end() {

@@ -9,6 +9,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +67,59 @@ class GroupsRequestTest {
         assertThat(queue.isRefused()).isTrue();
         assertThat(node.asked("/groups/a" + STORE)).hasSize(1);
         assertThat(node.asked("/groups/b" + STORE)).hasSize(1);
+    }
+
+    @Test
+    void a_blocked_callback_of_an_expired_command_holds_up_no_other_group() {
+        node.on("/groups/b" + STORE, FakeNode.ok("OK", 1, 1));
+        BatchCaller batches = new BatchCaller(caller);
+        URI a = Endpoint.group(node.url(), "a");
+        URI b = Endpoint.group(node.url(), "b");
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        Deadline expired = Deadline.in(LIMIT, System.nanoTime() - LIMIT.toNanos());
+        ClientRequest command = ClientRequest.command("SET x=1");
+
+        // No sender takes a group before both wait.
+        synchronized (caller.queue(a, Long.SIZE - Long.numberOfLeadingZeros(LIMIT.toMillis()))) {
+            batches.call(a, new BatchCaller.Call(command, true, expired, (response, failure) -> status.join()));
+            batches.call(
+                    b,
+                    new BatchCaller.Call(
+                            command,
+                            true,
+                            Deadline.in(LIMIT),
+                            (response, failure) -> status.complete(response.status())));
+        }
+
+        assertThat(status.completeOnTimeout(0, 10, TimeUnit.SECONDS).join()).isEqualTo(200);
+    }
+
+    @Test
+    void callbacks_that_each_block_briefly_do_not_all_run_one_after_the_other() {
+        node.on(GroupsRequest.PATH, new FakeNode.Answer(504, ""));
+        NodeQueue queue = new NodeQueue(caller);
+        SynchronousQueue<String> meeting = new SynchronousQueue<>();
+        List<CompletableFuture<Boolean>> met = new ArrayList<>();
+
+        synchronized (queue) {
+            for (int i = 0; i < 100; i++) {
+                CompletableFuture<Boolean> hasMet = new CompletableFuture<>();
+                met.add(hasMet);
+                queue.add((commands, bytes) ->
+                        batch(node.url(), "a", (response, failure, duty) -> hasMet.complete(meetsAnother(meeting))));
+            }
+        }
+
+        assertThat(met).extracting(CompletableFuture::join).contains(true);
+    }
+
+    /** Blocks too briefly for {@link AnswerDelivery} to notice; returns whether another callback ran meanwhile. */
+    private static boolean meetsAnother(SynchronousQueue<String> meeting) {
+        try {
+            return meeting.offer("") || meeting.poll(15, TimeUnit.MILLISECONDS) != null;
+        } catch (InterruptedException unexpected) {
+            throw new AssertionError(unexpected);
+        }
     }
 
     @Test
