@@ -147,7 +147,9 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         // When a node halts, its open calls fail at once.
         ending.then(calls::close);
         ending.then(requests::close);
-        this.machine.restorable().ifPresent(own -> stopped().whenComplete((done, failure) -> own.release()));
+        this.machine.restorable().ifPresent(own -> {
+            var unused = stopped().whenComplete((done, failure) -> own.release());
+        });
         if (config.tuning().host().isPresent()) {
             // The connections stay open for other groups, so the other members would not notice that this one has
             // halted.
