@@ -484,7 +484,9 @@ public final class Simulation {
                 () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
         BooleanSupplier isAdmitted = builder.hasAdmission ? admission.check(from, to, message) : () -> true;
         network.send(message, () -> {
-            if (isAdmitted.getAsBoolean()) {
+            // An empty server may rightly join either log, but only the checker of its own simulation could follow it.
+            boolean joinsOtherLog = !to.equals(own) && to.status().lastIndex() == 0;
+            if (isAdmitted.getAsBoolean() && !joinsOtherLog) {
                 to.receive(message);
             } else {
                 observers.tell(one -> one.loses(message, "its sender is not admitted"));
