@@ -477,10 +477,7 @@ public final class Simulation {
             throw new IllegalArgumentException("there is no receiver for " + message);
         }
         SafetyChecker.require(
-                to.equals(own)
-                        || !to.isRunning()
-                        || SimAdmission.isRequest(message)
-                        || message instanceof Message.PreVoteResponse,
+                to.equals(own) || !to.isRunning() || !isResponseTo(to, message),
                 () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
         BooleanSupplier isAdmitted = builder.hasAdmission ? admission.check(from, to, message) : () -> true;
         network.send(message, () -> {
@@ -492,6 +489,14 @@ public final class Simulation {
                 observers.tell(one -> one.loses(message, "its sender is not admitted"));
             }
         });
+    }
+
+    /** Returns whether a message shows that a request of this server was handled; a pre-vote may be. */
+    private static boolean isResponseTo(SimServer server, Message message) {
+        // A leader holds a read for a round of heartbeats, so the disk that asked may be gone. The session names it.
+        boolean isForLostDisk = message instanceof Message.ReadIndexResponse
+                && message.envelope().session() != server.incarnation();
+        return !SimAdmission.isRequest(message) && !(message instanceof Message.PreVoteResponse) && !isForLostDisk;
     }
 
     /** Reports the end of the connections to the peers of a process that ended. */
