@@ -6,6 +6,7 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,9 +46,10 @@ public final class CatalogRoutes {
     public List<Route> routes() {
         return List.of(
                 new Route(Permission.READ, "GET", GROUPS, this::list),
-                new Route(Permission.ADMIN, "PUT", GROUPS + "/{group}", this::create),
-                new Route(Permission.ADMIN, "POST", GROUPS + "/{group}", this::move),
-                new Route(Permission.ADMIN, "DELETE", GROUPS + "/{group}", this::delete));
+                new Route(Permission.READ, "GET", GROUPS + "/{group}", this::read),
+                new Route(Permission.ADMIN, "PUT", GROUPS + "/{group}", this::create, Parameter.INDEX),
+                new Route(Permission.ADMIN, "POST", GROUPS + "/{group}", this::move, Parameter.ID),
+                new Route(Permission.ADMIN, "DELETE", GROUPS + "/{group}", this::delete, Parameter.ID));
     }
 
     /** Lists the groups from this node's copy of the catalog, so that it works without a quorum. */
@@ -95,6 +98,29 @@ public final class CatalogRoutes {
                         .put("to", node(state, move.to()))));
     }
 
+    private static JsonBuilder describeName(Catalog.State state, String name) {
+        return new JsonBuilder()
+                .put("group", state.group(name).map(group -> describe(state, group)))
+                .put("leftovers", leftovers(state, state.leftoversOf(name).toList()));
+    }
+
+    private CompletableFuture<ApiResponse> read(ApiRequest request) {
+        String name = request.lastOfPath();
+        return admin.read(name, WAIT)
+                .thenApply(state -> new JsonBuilder()
+                        .put("index", state.index())
+                        .add(describeName(state, name))
+                        .response())
+                .exceptionally(this::refusal);
+    }
+
+    private static GroupTarget target(ApiRequest request) {
+        OptionalLong index = request.parameter(Parameter.INDEX).stream()
+                .mapToLong(Long::parseLong)
+                .findAny();
+        return new GroupTarget(request.lastOfPath(), request.parameter(Parameter.ID), index);
+    }
+
     private CompletableFuture<ApiResponse> create(ApiRequest request) {
         JsonBody body = JsonBody.parse(
                 request.body(), CREATE_FORM, Map.of("on", JsonBody.Kind.TEXTS, "kind", JsonBody.Kind.TEXT), NODES);
@@ -102,38 +128,41 @@ public final class CatalogRoutes {
             throw new IllegalArgumentException("name a node in \"on\", or leave it out for all nodes");
         }
         return respond(
-                request, admin.create(request.lastOfPath(), body.text("kind").orElse(STORE), body.texts("on"), WAIT));
+                request,
+                admin.create(target(request), body.text("kind").orElse(STORE), body.texts("on"), WAIT)
+                        .thenApply(CatalogRoutes::done));
     }
 
     private CompletableFuture<ApiResponse> move(ApiRequest request) {
         JsonBody body =
                 JsonBody.parse(request.body(), MOVE_FORM, Map.of("from", JsonBody.Kind.TEXT, "to", JsonBody.Kind.TEXT));
         return respond(
-                request, admin.move(request.lastOfPath(), body.requireText("from"), body.requireText("to"), WAIT));
+                request,
+                admin.move(target(request), body.requireText("from"), body.requireText("to"), WAIT)
+                        .thenApply(CatalogRoutes::done));
     }
 
     private CompletableFuture<ApiResponse> delete(ApiRequest request) {
-        return respond(request, admin.delete(request.lastOfPath(), WAIT));
+        return respond(request, admin.delete(target(request), WAIT).thenApply(deletion -> done(deletion.isDone())
+                .put("found", deletion.wasFound())));
     }
 
-    private CompletableFuture<ApiResponse> respond(ApiRequest request, CompletableFuture<Boolean> operation) {
-        String name = request.lastOfPath();
+    private static JsonBuilder done(boolean isDone) {
+        return new JsonBuilder().put("done", isDone);
+    }
+
+    private CompletableFuture<ApiResponse> respond(ApiRequest request, CompletableFuture<JsonBuilder> operation) {
         return operation
-                .thenApply(isDone -> {
-                    Catalog.State state = admin.catalog().state();
-                    return new JsonBuilder()
-                            .put("done", isDone)
-                            .put("group", state.group(name).map(group -> describe(state, group)))
-                            .put(
-                                    "leftovers",
-                                    leftovers(state, state.leftoversOf(name).toList()))
-                            .response();
-                })
+                .thenApply(result -> result.add(describeName(admin.catalog().state(), request.lastOfPath()))
+                        .response())
                 .exceptionally(this::refusal);
     }
 
     /** Builds an error response with a hint about groups, because the default hints are about keys and members. */
     private ApiResponse refusal(Throwable failure) {
+        if (failure.getCause() instanceof GroupAdmin.CatalogChanged changed) {
+            return Problem.CATALOG_CHANGED.response(String.valueOf(changed.getMessage()), host);
+        }
         RaftException reason = Calls.reason(failure);
         Problem problem = Problem.of(reason);
         String hint =

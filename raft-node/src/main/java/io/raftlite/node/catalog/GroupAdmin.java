@@ -1,5 +1,8 @@
 package io.raftlite.node.catalog;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftlite.Member;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
@@ -11,23 +14,48 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Creates, moves and deletes groups. An operation is one command of the catalog, after which the nodes do the work, also if the
  * caller goes away. Each can be repeated, and then only waits. The result says whether the work was done in time.
+ *
+ * <p>The commands that create and move a group cannot say which {@link GroupTarget} they are meant for, because members of release
+ * 1.2 must apply them alike. So the target is checked here, in a linearizable read directly before the command is submitted.
  */
 public final class GroupAdmin {
     private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    /** During a slower read, the caller may have given up, and a group may have been deleted and created again. */
+    private static final long SLOW_READ_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /**
+     * The result of a delete.
+     *
+     * @param wasFound whether there was anything to delete: the group, or copies of it that an earlier delete has left
+     */
+    public record Deletion(boolean isDone, boolean wasFound) {}
+
+    /** A create is refused, because it may be a late attempt. A client that still wants the group reads the catalog again. */
+    public static final class CatalogChanged extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private CatalogChanged(String name) {
+            super("a group was deleted since the catalog was read, so " + name + " was not created");
+        }
+    }
 
     private final CatalogGroup catalog;
     private final Predicate<String> isFixed;
@@ -53,28 +81,47 @@ public final class GroupAdmin {
         return nodes;
     }
 
-    /** Creates a group on the named nodes, or on all if none is named. It is done when the group has had a leader. */
+    /** Reads the catalog linearizably, for the {@link GroupTarget} of an operation on this name. */
+    public CompletableFuture<Catalog.State> read(String name, Duration wait) {
+        requireOwn(name);
+        return read(deadline(wait));
+    }
+
     public CompletableFuture<Boolean> create(String name, String kind, Collection<String> on, Duration wait) {
+        return create(GroupTarget.named(name), kind, on, wait);
+    }
+
+    /**
+     * Creates a group on the named nodes, or on all if none is named. It is done when the group has had a leader. May fail with
+     * {@link CatalogChanged} if the target has an index.
+     */
+    public CompletableFuture<Boolean> create(GroupTarget target, String kind, Collection<String> on, Duration wait) {
+        String name = target.name();
         requireOwn(name);
         if (!Addresses.isGroup(kind)) {
             throw new IllegalArgumentException("a kind is named like a group, unlike '" + kind + "'");
         }
         return execute(
+                on,
                 state -> {
-                    SortedMap<String, String> founders = nodes();
-                    if (!on.isEmpty()) {
-                        founders.keySet()
-                                .retainAll(on.stream()
-                                        .map(node -> id(state, node, founders.keySet()))
-                                        .toList());
-                    } else if (state.group(name).isPresent()) {
-                        return new CatalogCommand.Create(entry(
-                                name, kind, state.group(name).get().members().addresses()));
+                    if (target.mayHaveBeenDeleted(state)) {
+                        throw new CatalogChanged(name);
                     }
-                    return new CatalogCommand.Create(entry(name, kind, founders));
+                    return Optional.of(new CatalogCommand.Create(entry(name, kind, founders(state, name, on))));
                 },
                 state -> state.group(name).filter(GroupEntry::isFounded).isPresent(),
                 wait);
+    }
+
+    private SortedMap<String, String> founders(Catalog.State state, String name, Collection<String> on) {
+        SortedMap<String, String> nodes = nodes();
+        if (on.isEmpty()) {
+            return state.group(name).map(group -> group.members().addresses()).orElse(nodes);
+        }
+        nodes.keySet()
+                .retainAll(
+                        on.stream().map(node -> id(state, node, nodes.keySet())).toList());
+        return nodes;
     }
 
     private GroupEntry entry(String name, String kind, SortedMap<String, String> founders) {
@@ -84,36 +131,38 @@ public final class GroupAdmin {
         return new GroupEntry(name, id, kind, founders, firstIndex, members, Optional.empty());
     }
 
+    public CompletableFuture<Boolean> move(String name, String from, String to, Duration wait) {
+        return move(GroupTarget.named(name), from, to, wait);
+    }
+
     /**
      * Replaces one member of a group by another node. It is done when {@code to} is a voter, and {@code from} no
      * member.
      */
-    public CompletableFuture<Boolean> move(String name, String from, String to, Duration wait) {
+    public CompletableFuture<Boolean> move(GroupTarget target, String from, String to, Duration wait) {
+        String name = target.name();
         requireOwn(name);
-        AtomicReference<GroupEntry.Move> own = new AtomicReference<>();
+        Function<Catalog.State, Optional<GroupEntry>> finder = finder(target);
+        AtomicReference<GroupEntry> wanted = new AtomicReference<>();
+        Function<Catalog.State, Optional<GroupEntry>> moved = state -> state.group(name)
+                .filter(group -> group.id().equals(requireNonNull(wanted.get()).id()));
+        Supplier<Optional<GroupEntry.Move>> own =
+                () -> requireNonNull(wanted.get()).move();
         CompletableFuture<Boolean> ended = execute(
+                List.of(from, to),
                 state -> {
-                    // A node that has left the cluster may still be a member of the group, or the target of its move.
-                    TreeSet<String> known = new TreeSet<>(nodes().keySet());
-                    state.group(name).ifPresent(group -> {
-                        known.addAll(group.members().addresses().keySet());
-                        group.move().ifPresent(move -> known.add(move.to()));
-                    });
-                    String target = id(state, to, nodes().keySet());
-                    if (target.equals(id(state, from, known))) {
-                        throw new Rejected(Rejected.Reason.INVALID_CHANGE, "name two different nodes");
-                    }
-                    own.set(new GroupEntry.Move(id(state, from, known), target));
-                    return new CatalogCommand.Move(name, id(state, from, known), target);
+                    GroupEntry group = finder.apply(state).orElseThrow(() -> notMoved(state, name));
+                    GroupEntry.Move move = move(state, group, from, to);
+                    wanted.set(group.with(group.members(), Optional.of(move)));
+                    return Optional.of(new CatalogCommand.Move(name, move.from(), move.to()));
                 },
-                state -> !state.group(name).flatMap(GroupEntry::move).equals(Optional.ofNullable(own.get())),
+                state -> !moved.apply(state).flatMap(GroupEntry::move).equals(own.get()),
                 wait);
         return ended.thenApply(hasEnded -> {
             // Fail a canceled move: after "not done", the caller would repeat it, and so undo the cancellation.
             if (hasEnded
-                    && catalog.state()
-                            .group(name)
-                            .filter(group -> ReconcilePlanner.isDone(Optional.ofNullable(own.get()), group.members()))
+                    && moved.apply(catalog.state())
+                            .filter(group -> ReconcilePlanner.isDone(own.get(), group.members()))
                             .isEmpty()) {
                 throw new Rejected(
                         Rejected.Reason.CONFLICT,
@@ -123,14 +172,73 @@ public final class GroupAdmin {
         });
     }
 
-    /** Deletes a group. It is done when so many members have deleted their data that the others can never elect a leader. */
+    private GroupEntry.Move move(Catalog.State state, GroupEntry group, String from, String to) {
+        // A node that has left the cluster may still be a member of the group, or the target of its move.
+        TreeSet<String> known = new TreeSet<>(nodes().keySet());
+        known.addAll(group.members().addresses().keySet());
+        group.move().ifPresent(move -> known.add(move.to()));
+        GroupEntry.Move move = new GroupEntry.Move(id(state, from, known), id(state, to, nodes().keySet()));
+        if (move.from().equals(move.to())) {
+            throw new Rejected(Rejected.Reason.INVALID_CHANGE, "name two different nodes");
+        }
+        return move;
+    }
+
+    private static Rejected notMoved(Catalog.State state, String name) {
+        return state.group(name).isPresent()
+                ? replaced(name)
+                : new Rejected(Rejected.Reason.CONFLICT, "there is no group " + name + " that was created at run time");
+    }
+
+    private static Rejected replaced(String name) {
+        return new Rejected(
+                Rejected.Reason.CONFLICT,
+                "the group " + name + " was created anew since this request began; nothing was done");
+    }
+
     public CompletableFuture<Boolean> delete(String name, Duration wait) {
+        return delete(GroupTarget.named(name), wait).thenApply(Deletion::isDone);
+    }
+
+    /**
+     * Deletes a group, unless it is gone. It is done when so many members have deleted their data that the others can never
+     * elect a leader.
+     */
+    public CompletableFuture<Deletion> delete(GroupTarget target, Duration wait) {
+        String name = target.name();
         requireOwn(name);
+        Function<Catalog.State, Optional<GroupEntry>> finder = finder(target);
+        AtomicBoolean wasFound = new AtomicBoolean();
         return execute(
-                state -> new CatalogCommand.Delete(
-                        name, state.group(name).map(GroupEntry::id).orElse("")),
-                state -> !state.mayServeDeleted(name),
-                wait);
+                        List.of(),
+                        state -> {
+                            Optional<GroupEntry> group = finder.apply(state);
+                            wasFound.set(group.isPresent()
+                                    || (state.group(name).isEmpty()
+                                            && state.leftoversOf(name).findAny().isPresent()));
+                            return group.map(found -> new CatalogCommand.Delete(name, found.id()));
+                        },
+                        state -> !state.mayServeDeleted(name),
+                        wait)
+                .thenApply(isDone -> new Deletion(isDone, wasFound.get()));
+    }
+
+    /**
+     * Returns a function that finds the target once the catalog is read. A target without an id is the group that has the name
+     * then. But a node that is cut off waits for that read as long as its caller allows. So after a slow read, the function
+     * refuses another group than this node knew at the start. It cannot know which of them was meant.
+     */
+    private Function<Catalog.State, Optional<GroupEntry>> finder(GroupTarget target) {
+        long startNanos = catalog.nanoTime();
+        Optional<String> knownId = catalog.state().group(target.name()).map(GroupEntry::id);
+        return state -> {
+            Optional<GroupEntry> group = target.find(state);
+            boolean isOther = group.isPresent() && knownId.isPresent() && !knownId.equals(group.map(GroupEntry::id));
+            if (target.id().isEmpty() && isOther && isSlow(startNanos)) {
+                throw replaced(target.name());
+            }
+            return group;
+        };
     }
 
     private void requireOwn(String name) {
@@ -156,22 +264,33 @@ public final class GroupAdmin {
         return found.get(0);
     }
 
+    /**
+     * @param named the ids or names of the nodes that the operation mentions
+     * @param command builds the command from the latest state; empty if there is nothing to submit
+     */
     private CompletableFuture<Boolean> execute(
-            Function<Catalog.State, CatalogCommand> command, Predicate<Catalog.State> isDone, Duration wait) {
-        long deadlineNanos = catalog.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
+            Collection<String> named,
+            Function<Catalog.State, Optional<CatalogCommand>> command,
+            Predicate<Catalog.State> isDone,
+            Duration wait) {
+        long deadlineNanos = deadline(wait);
+        long startNanos = catalog.nanoTime();
         return read(deadlineNanos)
-                .thenCompose(state -> decide(command, state))
-                .thenCompose(catalog::submit)
-                .thenCompose(refusal -> {
-                    if (!refusal.isEmpty()) {
-                        throw new Rejected(Rejected.Reason.CONFLICT, refusal);
-                    }
-                    // At a follower, the result comes before the command is applied there.
-                    return catalog.read();
-                })
+                .thenCompose(state -> awaitNames(state, named, deadlineNanos))
+                // The node may have been paused after the leader had confirmed the read.
+                .thenCompose(state -> isSlow(startNanos) ? read(deadlineNanos) : completedFuture(state))
+                .thenCompose(state -> command.apply(state).map(this::submit).orElseGet(() -> completedFuture(state)))
                 .thenCompose(state ->
                         catalog.await(isDone, Duration.ofNanos(Math.max(0, deadlineNanos - catalog.nanoTime()))))
                 .thenApply(isDone::test);
+    }
+
+    private long deadline(Duration wait) {
+        return catalog.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
+    }
+
+    private boolean isSlow(long startNanos) {
+        return catalog.nanoTime() - startNanos > SLOW_READ_NANOS;
     }
 
     /**
@@ -185,17 +304,25 @@ public final class GroupAdmin {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /**
-     * Builds the command. If it names an unknown node, waits for all nodes to register their names, and tries once
-     * more.
-     */
-    private CompletableFuture<CatalogCommand> decide(
-            Function<Catalog.State, CatalogCommand> command, Catalog.State state) {
-        try {
-            return CompletableFuture.completedFuture(command.apply(state));
-        } catch (Rejected unknownNode) {
-            return catalog.await(now -> now.nodes().keySet().containsAll(nodes().keySet()), REGISTRATION_TIMEOUT)
-                    .thenApply(command);
-        }
+    /** If a name is unknown and some node has not registered its name yet, waits for that, and reads the catalog again. */
+    private CompletableFuture<Catalog.State> awaitNames(
+            Catalog.State state, Collection<String> named, long deadlineNanos) {
+        Set<String> ids = nodes().keySet();
+        Predicate<Catalog.State> isComplete = now -> now.nodes().keySet().containsAll(ids)
+                || named.stream().allMatch(node -> ids.stream()
+                        .anyMatch(id -> id.equals(node) || now.name(id).equals(node)));
+        return isComplete.test(state)
+                ? completedFuture(state)
+                : catalog.await(isComplete, REGISTRATION_TIMEOUT).thenCompose(now -> read(deadlineNanos));
+    }
+
+    private CompletableFuture<Catalog.State> submit(CatalogCommand command) {
+        return catalog.submit(command).thenCompose(refusal -> {
+            if (!refusal.isEmpty()) {
+                throw new Rejected(Rejected.Reason.CONFLICT, refusal);
+            }
+            // At a follower, the result comes before the command is applied there.
+            return catalog.read();
+        });
     }
 }

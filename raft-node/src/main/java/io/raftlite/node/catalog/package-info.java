@@ -6,6 +6,7 @@
  *   {@link GroupEntry}        its record of one group
  *   {@link CatalogCommand}    what changes it
  *   {@link GroupAdmin}        create, move and delete, for Java and for {@link CatalogRoutes}
+ *   {@link GroupTarget}       the group that such an operation is meant for
  *   {@link ReconcilePlanner}  what a node must do to match the catalog
  *   {@link Reconciler}        does that, with the node's {@link LocalGroups}
  *   {@link GroupFile}         lets a node reopen a group without the catalog

@@ -21,6 +21,7 @@ public enum Parameter {
     LAST_EVENT_ID(ServerSentEventStream.LAST_EVENT_ID, Type.TEXT),
     NODES("nodes", Type.TEXT),
     INDEX("index", Type.NUMBER),
+    ID("id", Type.TEXT),
     TTL(
             "ttl",
             Type.DURATION,

@@ -55,6 +55,10 @@ public enum Problem {
             409,
             "The backup belongs to another cluster",
             "give the new cluster the name of the old one, or restore with --force"),
+    CATALOG_CHANGED(
+            409,
+            "A group was deleted since the catalog was read",
+            "read GET /api/v1/groups/NAME again, and send the index of that response"),
     HISTORY_GONE(
             410,
             "The changes since this index are no longer known",
