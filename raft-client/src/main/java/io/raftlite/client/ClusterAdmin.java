@@ -455,14 +455,15 @@ public final class ClusterAdmin {
 
     /**
      * Creates a group. Like {@link #moveGroup} and {@link #deleteGroup}, it needs a majority of all nodes, continues in the
-     * cluster if this method returns or fails early, and can be repeated.
+     * cluster if this method returns or fails early, and can be repeated. An attempt that a node executes late never hits a later
+     * group of that name, unless the node has release 1.2.
      *
      * @param kind {@code store}, or one that the program of the nodes has registered
      * @param nodes the ids or names of its first members; none for all nodes
      * @return whether the group has elected a leader within {@code wait}
      */
     public boolean createGroup(String name, String kind, Collection<String> nodes, Duration wait) {
-        return new GroupRequests(cluster).create(name, kind, nodes, wait);
+        return new GroupChanges(cluster).create(name, kind, nodes, wait);
     }
 
     /**
@@ -472,7 +473,7 @@ public final class ClusterAdmin {
      * @return whether the new node has the vote of the old one within {@code wait}
      */
     public boolean moveGroup(String name, String from, String to, Duration wait) {
-        return new GroupRequests(cluster).move(name, from, to, wait);
+        return new GroupChanges(cluster).move(name, from, to, wait);
     }
 
     /**
@@ -481,7 +482,16 @@ public final class ClusterAdmin {
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again
      */
     public boolean deleteGroup(String name, Duration wait) {
-        return new GroupRequests(cluster).delete(name, wait);
+        return new GroupChanges(cluster).delete(name, false, wait);
+    }
+
+    /**
+     * Deletes a group as {@link #deleteGroup} does, but refuses a wrong name. It can be repeated while any node has a copy.
+     *
+     * @throws Refused with the code {@code unknown-group} if there is nothing to delete
+     */
+    public boolean deleteExistingGroup(String name, Duration wait) {
+        return new GroupChanges(cluster).delete(name, true, wait);
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
@@ -11,7 +10,6 @@ import io.raftlite.client.text.Json;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Lists, creates, moves and deletes groups, for {@link ClusterAdmin}. */
+/** Lists groups, for {@link ClusterAdmin}. */
 record GroupRequests(ClientContext cluster) {
     static final String OF_NODE = "/groups";
 
@@ -132,15 +130,11 @@ record GroupRequests(ClientContext cluster) {
                         .map(group -> new Groups.Leftover(Json.string(group, "name"), Json.string(list, "name"))))
                 .distinct()
                 .toList();
-        Optional<URI> newest = lists.entrySet().stream()
-                .filter(list -> Json.has(list.getValue(), "catalogIndex"))
-                .max(Comparator.comparing(list -> Json.number(list.getValue(), "catalogIndex")))
-                .map(Map.Entry::getKey);
+        Optional<JsonObject> newest = newestCatalog(lists);
         if (newest.isEmpty()) {
             return new Groups(List.copyOf(groups.values()), List.of(), orphans, unreachable);
         }
-        cluster.endpoints().setLeader(newest.get());
-        JsonObject catalog = cluster.call(ClientRequest.get(OF_CATALOG));
+        JsonObject catalog = newest.get();
         List<Groups.Leftover> leftovers = Json.objects(catalog, "leftovers").stream()
                 .map(leftover -> new Groups.Leftover(Json.string(leftover, "group"), name(leftover, "node")))
                 .toList();
@@ -156,6 +150,20 @@ record GroupRequests(ClientContext cluster) {
         List<Group> all = new ArrayList<>(groups.values());
         all.add(new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog, "nodes"), Optional.empty()));
         return new Groups(all, leftovers, orphans, unreachable);
+    }
+
+    /** Returns the newest copy of the catalog among the nodes that respond; empty if they have none. */
+    Optional<JsonObject> newestCatalog() {
+        return newestCatalog(listAtAllNodes(new HashSet<>()));
+    }
+
+    private Optional<JsonObject> newestCatalog(Map<URI, JsonObject> lists) {
+        Optional<URI> newest = lists.entrySet().stream()
+                .filter(list -> Json.has(list.getValue(), "catalogIndex"))
+                .max(Comparator.comparing(list -> Json.number(list.getValue(), "catalogIndex")))
+                .map(Map.Entry::getKey);
+        newest.ifPresent(cluster.endpoints()::setLeader);
+        return newest.map(node -> cluster.call(ClientRequest.get(OF_CATALOG)));
     }
 
     /** Takes the members of each group from the node with the highest term, if possible from its leader. */
@@ -195,55 +203,5 @@ record GroupRequests(ClientContext cluster) {
                                 url))
                         .stream())
                 .toList();
-    }
-
-    boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
-        JsonObject body = Json.of("kind", kind);
-        if (!nodes.isEmpty()) {
-            JsonArray on = new JsonArray();
-            nodes.forEach(on::add);
-            body.add("on", on);
-        }
-        return await(ClientRequest.put(path(name), body), wait);
-    }
-
-    boolean move(String name, String from, String to, Duration wait) {
-        JsonObject body = Json.of("from", from);
-        body.addProperty("to", to);
-        return await(ClientRequest.post(path(name), body).repeatable(), wait);
-    }
-
-    boolean delete(String name, Duration wait) {
-        return await(ClientRequest.delete(path(name)), wait);
-    }
-
-    private static String path(String name) {
-        return Endpoint.group(URI.create("/api/v1"), name).toString();
-    }
-
-    /** A node waits a while before it responds that the work is not done, so the retries need no pause. */
-    private boolean await(ClientRequest operation, Duration wait) {
-        Deadline deadline = Deadline.in(wait);
-        while (!isDone(operation)) {
-            if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private boolean isDone(ClientRequest operation) {
-        try {
-            return Json.isTrue(cluster.call(operation), "done");
-        } catch (Refused refusal) {
-            // A node of release 1.1 asks for a group at every path that it does not know.
-            if (!refusal.code().equals("no-such-path") && !refusal.code().equals("group-required")) {
-                throw refusal;
-            }
-            throw new Refused(
-                    "these nodes cannot create, move or delete groups at run time",
-                    "no-such-path",
-                    "that needs nodes of release 1.2, started with raft-node --groups or with a kind in RaftGroups.builder");
-        }
     }
 }

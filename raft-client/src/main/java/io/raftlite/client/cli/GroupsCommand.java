@@ -207,7 +207,7 @@ final class GroupsCommand extends Subcommand {
         requireName(name);
         confirm("Delete the group " + name + " with all its data?");
         CommandContext context = root().openWithoutGroup();
-        return report(context, name, context.admin().deleteGroup(name, wait.duration), wait, "deleted");
+        return report(context, name, context.admin().deleteExistingGroup(name, wait.duration), wait, "deleted");
     }
 
     @Command(

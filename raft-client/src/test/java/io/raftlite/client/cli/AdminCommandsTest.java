@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminCommandsTest {
     private static final String MEMBERS = "/api/v1/members";
+    private static final String ORDERS = "/api/v1/groups/orders";
     private static final String HELLO_SHA256 = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824";
 
     private final FakeNode node = new FakeNode();
@@ -262,6 +263,84 @@ class AdminCommandsTest {
 
         assertThat(run("groups", "create", "orders")).isEqualTo(5);
         assertThat(err.toString()).contains("raft-node --groups").doesNotContain("needs --group");
+    }
+
+    private static FakeNode.Response catalog(long index, String group, String leftovers) {
+        return new FakeNode.Response(
+                200, "{\"index\":" + index + ",\"group\":" + group + ",\"leftovers\":[" + leftovers + "]}");
+    }
+
+    private static FakeNode.Response done(boolean isDone) {
+        return new FakeNode.Response(200, "{\"done\":" + isDone + "}");
+    }
+
+    private List<String> requestsForOrders() {
+        return node.received(ORDERS).stream()
+                .map(asked -> asked.method() + asked.pathAndQuery().replaceAll(ORDERS + "|.forward=false", ""))
+                .toList();
+    }
+
+    @Test
+    void every_attempt_of_a_delete_has_the_id_that_was_read_once() {
+        node.on(ORDERS, catalog(7, "{\"id\":\"first\"}", ""), FakeNode.broken(), done(false), done(true));
+
+        assertThat(run("groups", "delete", "orders", "--yes")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "DELETE?id=first", "DELETE?id=first", "DELETE?id=first");
+    }
+
+    @Test
+    void every_attempt_of_a_move_has_the_id_that_was_read_once() {
+        node.on(ORDERS, catalog(7, "{\"id\":\"first\"}", ""), done(false), done(true));
+
+        assertThat(run("groups", "move", "orders", "A", "D")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "POST?id=first", "POST?id=first");
+    }
+
+    @Test
+    void a_create_reads_the_catalog_again_if_a_group_was_deleted_meanwhile() {
+        node.on(
+                ORDERS,
+                catalog(7, "null", ""),
+                FakeNode.broken(),
+                problem(409, "catalog-changed", "not-applied", false),
+                catalog(9, "null", ""),
+                done(true));
+
+        assertThat(run("groups", "create", "orders")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "PUT?index=7", "PUT?index=7", "GET", "PUT?index=9");
+    }
+
+    @Test
+    void a_delete_of_a_wrong_name_fails_and_sends_nothing() {
+        node.on(ORDERS, catalog(7, "null", ""));
+
+        assertThat(run("groups", "delete", "orders", "--yes")).isEqualTo(5);
+
+        assertThat(err.toString()).contains("there is no group orders", "nothing was deleted");
+        assertThat(requestsForOrders()).containsExactly("GET");
+    }
+
+    @Test
+    void a_delete_that_is_repeated_while_copies_remain_waits_for_them() {
+        node.on(ORDERS, catalog(7, "null", "{\"group\":\"orders\"}"), done(false), done(true));
+
+        assertThat(run("groups", "delete", "orders", "--yes")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "DELETE?id=", "DELETE?id=");
+    }
+
+    @Test
+    void at_a_node_of_release_1_2_the_id_comes_from_the_list_of_groups() {
+        node.on(ORDERS, problem(405, "method-not-allowed", "not-applied", false), done(true));
+        node.on("/groups", new FakeNode.Response(200, "{\"groups\":[],\"catalogIndex\":7}"));
+        node.on("/api/v1/groups", new FakeNode.Response(200, "{\"groups\":[{\"name\":\"orders\",\"id\":\"first\"}]}"));
+
+        assertThat(run("groups", "delete", "orders", "--yes")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "DELETE?id=first");
     }
 
     private FakeNode.Response inGroup(String group, FakeNode.Response members) {

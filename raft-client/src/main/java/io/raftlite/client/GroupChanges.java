@@ -1,0 +1,137 @@
+package io.raftlite.client;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+
+/**
+ * Creates, moves and deletes groups, for {@link ClusterAdmin}.
+ *
+ * <p>A paused node may execute an attempt long after another attempt has succeeded, when the name belongs to the next group. So
+ * each operation reads the catalog once, and all its attempts say what it has seen. They do so in the query, because nodes of
+ * release 1.2 ignore an unknown parameter, but refuse an unknown field or an {@code If-Match}.
+ */
+record GroupChanges(ClientContext cluster) {
+    /**
+     * What the catalog has under one name.
+     *
+     * @param id the group's id; empty if there is no group
+     * @param hasLeftovers whether nodes have yet to delete copies with this name
+     * @param index the index of the catalog
+     */
+    private record Target(String name, String id, boolean hasLeftovers, long index) {
+        String pathWithId() {
+            return path(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
+        }
+    }
+
+    boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
+        JsonObject body = Json.of("kind", kind);
+        if (!nodes.isEmpty()) {
+            JsonArray on = new JsonArray();
+            nodes.forEach(on::add);
+            body.add("on", on);
+        }
+        Deadline deadline = Deadline.in(wait);
+        Deadline retries = Deadline.in(cluster.timeout());
+        while (true) {
+            try {
+                return await(ClientRequest.put(path(name) + "?index=" + read(name).index, body), deadline);
+            } catch (RaftClientException failure) {
+                // The node cannot tell this attempt from a late one, because some group was deleted since the read.
+                boolean mayRetry = !(deadline.isOver() && retries.isOver())
+                        && !Thread.currentThread().isInterrupted();
+                if (!failure.code().equals("catalog-changed") || !mayRetry) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    boolean move(String name, String from, String to, Duration wait) {
+        JsonObject body = Json.of("from", from);
+        body.addProperty("to", to);
+        Deadline deadline = Deadline.in(wait);
+        return await(ClientRequest.post(read(name).pathWithId(), body).repeatable(), deadline);
+    }
+
+    /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
+    boolean delete(String name, boolean mustExist, Duration wait) {
+        Deadline deadline = Deadline.in(wait);
+        Target target = read(name);
+        if (mustExist && target.id.isEmpty() && !target.hasLeftovers) {
+            throw new Refused(
+                    "there is no group " + name + " that was created at run time; nothing was deleted",
+                    "unknown-group",
+                    Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
+        }
+        return await(ClientRequest.delete(target.pathWithId()), deadline);
+    }
+
+    private Target read(String name) {
+        try {
+            JsonObject json = call(ClientRequest.get(path(name)));
+            return new Target(
+                    name,
+                    Json.string(Json.object(json, "group"), "id"),
+                    !Json.objects(json, "leftovers").isEmpty(),
+                    Json.number(json, "index"));
+        } catch (Refused refusal) {
+            if (!refusal.code().equals("method-not-allowed")) {
+                throw refusal;
+            }
+            // A node of release 1.2 has no linearizable read of the catalog.
+            return target(name, new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported));
+        }
+    }
+
+    private static Target target(String name, JsonObject catalog) {
+        String id = Json.objects(catalog, "groups").stream()
+                .filter(group -> Json.string(group, "name").equals(name))
+                .map(group -> Json.string(group, "id"))
+                .findAny()
+                .orElse("");
+        boolean hasLeftovers = Json.objects(catalog, "leftovers").stream()
+                .anyMatch(leftover -> Json.string(leftover, "group").equals(name));
+        return new Target(name, id, hasLeftovers, Json.number(catalog, "index"));
+    }
+
+    private static String path(String name) {
+        return Endpoint.group(URI.create("/api/v1"), name).toString();
+    }
+
+    /** A node waits a while before it responds that the work is not done, so the retries need no pause. */
+    private boolean await(ClientRequest operation, Deadline deadline) {
+        while (!Json.isTrue(call(operation), "done")) {
+            if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private JsonObject call(ClientRequest request) {
+        try {
+            return cluster.call(request);
+        } catch (Refused refusal) {
+            // A node of release 1.1 asks for a group at every path that it does not know.
+            throw refusal.code().equals("no-such-path") || refusal.code().equals("group-required")
+                    ? unsupported()
+                    : refusal;
+        }
+    }
+
+    private static Refused unsupported() {
+        return new Refused(
+                "these nodes cannot create, move or delete groups at run time",
+                "no-such-path",
+                "that needs nodes of release 1.2, started with raft-node --groups or with a kind in RaftGroups.builder");
+    }
+}
