@@ -222,9 +222,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 .isPresent();
     }
 
-    /** Returns where a member was reached last, or where it should be; empty for this node itself. */
+    /**
+     * Returns where a member was reached last, or where it should be; empty for this node itself. For a non-member, such as the
+     * leader of a node that joins, it is the address that its requests have announced.
+     */
     public Optional<URI> address(NodeId id) {
-        return peer(id).map(Peer::address);
+        return peer(id).map(Peer::address).or(() -> channels.announced(id));
     }
 
     /**

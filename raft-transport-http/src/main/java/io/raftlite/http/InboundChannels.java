@@ -3,6 +3,8 @@ package io.raftlite.http;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
+import java.net.URI;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +24,10 @@ final class InboundChannels {
     private final Supplier<Inbox> inbox;
     private final Map<NodeId, InboundChannel> control = new ConcurrentHashMap<>();
     private final Map<NodeId, InboundChannel> bulk = new ConcurrentHashMap<>();
+
+    /** The addresses that non-members have announced, the latest last. A joining node knows its leader by nothing else. */
+    private final Map<NodeId, URI> announced = new LinkedHashMap<>();
+
     private volatile @Nullable CallHandler calls;
     private volatile boolean isClosed;
 
@@ -72,7 +78,30 @@ final class InboundChannels {
     /** Records a request of an admitted sender, and returns the consumer for its requests. */
     Consumer<Message> onRequest(WireHeaders headers) {
         Peer peer = peers.get().get(headers.envelope().from());
-        return peer == null ? inbox.get()::receive : peer.onRequest(headers);
+        if (peer != null) {
+            return peer.onRequest(headers);
+        }
+        headers.address()
+                .filter(Peering::isSupported)
+                .ifPresent(address -> announce(headers.envelope().from(), address));
+        return inbox.get()::receive;
+    }
+
+    private void announce(NodeId sender, URI address) {
+        synchronized (announced) {
+            announced.remove(sender);
+            announced.put(sender, address);
+            if (announced.size() > MAX_NON_MEMBERS) {
+                announced.remove(announced.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** Returns the address that a sender announced while it was no member. */
+    Optional<URI> announced(NodeId sender) {
+        synchronized (announced) {
+            return Optional.ofNullable(announced.get(sender));
+        }
     }
 
     private Map<NodeId, InboundChannel> of(Lane lane) {

@@ -30,7 +30,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
     private final AtomicReference<@Nullable Pull> pull = new AtomicReference<>();
 
     /**
-     * @param addresses returns the address of a member
+     * @param addresses returns the address of a member, or of a leader that has announced it
      * @param loop runs a call on the replica's thread
      */
     public SnapshotDownloader(
@@ -118,7 +118,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
         }
     }
 
-    /** A joining node has no member's address yet, so it uses those in the snapshot's configuration. */
+    /** The address in the snapshot's configuration is the last resort: the sender may have moved since it took the snapshot. */
     private Optional<URI> address(Ready.Fetch fetch) {
         Optional<URI> known = addresses.apply(fetch.from());
         return known.isPresent()

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.NodeId;
+import io.raftlite.Status;
 import io.raftlite.node.Handover;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes whose members restart at other addresses than those in the configuration. */
 class MovedMembersTest {
@@ -62,6 +67,32 @@ class MovedMembersTest {
 
         ports.replaceAll((name, port) -> OneNode.freePort());
         startAll();
+    }
+
+    /** The joiner meets the old addresses in the leader's snapshot, or in the first configurations of its log. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_node_joins_after_all_members_have_moved(boolean hasSnapshot) throws Exception {
+        startAll();
+        awaitLeader("A").register().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        for (RaftNode node : hasSnapshot ? nodes.values() : List.<RaftNode>of()) {
+            node.takeSnapshot().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        }
+        nodes.values().forEach(RaftNode::close);
+        ports.replaceAll((name, port) -> OneNode.freePort());
+        startAll();
+
+        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        RaftNode joiner =
+                KeyValueNode.start(NodeConfig.joining("D", address, URI.create("http://localhost:" + ports.get("A")))
+                        .data(directory.resolve("D"))
+                        .build());
+        nodes.put("D", joiner);
+
+        Status status = joiner.await(now -> now.configuration().isVoter(now.self()), LIMIT)
+                .get();
+        assertThat(status.configuration().isVoter(status.self())).isTrue();
+        assertThat(status.snapshot().index() > 0).isEqualTo(hasSnapshot);
     }
 
     @Test
