@@ -4,6 +4,7 @@
 #   for pod in $(kubectl get pods -l app=raft-lite -o name); do
 #       kubectl exec "$pod" -- raft-client health --all --wait 10m && kubectl delete "$pod" || break
 #   done
+# With groups, remove a pod before you scale it away: raft-client members remove raft-lite-4
 apiVersion: v1
 kind: Service
 metadata:
@@ -93,18 +94,24 @@ spec:
             - sh
             - -c
             - |
-              # The first three nodes found the cluster. Later ones join it, and leave it before they stop.
+              # The first three nodes found the cluster. Later ones join it, and join it again if they have left.
               case $RAFT_ID in
                   *-[0-2]) exec raft-node ;;
               esac
               unset RAFT_PEERS
               export RAFT_JOIN=http://raft-lite:5000
-              if [ -f /data/left ]; then
-                  export RAFT_ENDPOINTS=$RAFT_JOIN
-                  until raft-client members add "$RAFT_ID" --url "$RAFT_ADVERTISE" ||
-                      raft-client members | grep "^$RAFT_ID "; do
+              rejoin() {
+                  export RAFT_ENDPOINTS=$RAFT_JOIN RAFT_GROUP=$1
+                  until raft-client members | grep "^$RAFT_ID " ||
+                      raft-client members add "$RAFT_ID" --url "$RAFT_ADVERTISE"; do
                       sleep 1
-                  done && rm /data/left &
+                  done
+                  rm -f /data/left
+              }
+              if [ -d "$RAFT_DATA/groups" ]; then
+                  rejoin _catalog &
+              elif [ -f /data/left ]; then
+                  rejoin &
               fi
               exec raft-node
           lifecycle:
@@ -118,6 +125,10 @@ spec:
                     case $RAFT_ID in
                         *-[0-2]) exit ;;
                     esac
+                    # With groups, it stays: a removal would take it out of each of them, and delete its data.
+                    if [ -d "${RAFT_DATA:?}/groups" ]; then
+                        exit 0
+                    fi
                     touch /data/left
                     # Another node may leave at the same time, and changes are made one by one.
                     for attempt in 1 2 3 4 5; do

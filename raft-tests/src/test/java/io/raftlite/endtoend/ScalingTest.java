@@ -34,6 +34,7 @@ class ScalingTest {
 
     private final List<Integer> ports = FreePorts.find(FOUNDERS + 1);
     private final Map<Integer, RunningProcess> pods = new HashMap<>();
+    private boolean hasGroups;
     private String start;
     private String beforeStop;
 
@@ -82,6 +83,7 @@ class ScalingTest {
                 founders,
                 "RAFT_DATA",
                 data.resolve("node").toString()));
+        environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
         if (script.equals(beforeStop)) {
             environment.put("RAFT_ENDPOINTS", url(pod));
         }
@@ -98,22 +100,55 @@ class ScalingTest {
                         == voters);
     }
 
-    @Test
-    void a_pod_beyond_the_first_three_gives_up_its_vote_and_gets_it_back() throws Exception {
+    private void startPods() throws Exception {
         for (int pod = 0; pod < ports.size(); pod++) {
             pods.put(pod, run(start, pod));
             if (pod == FOUNDERS - 1) {
                 RestartLoad.awaitReady(List.of(URI.create(url(0))));
             }
         }
+    }
+
+    private void stopLastPod() throws Exception {
+        RunningProcess hook = run(beforeStop, FOUNDERS);
+        assertThat(hook.awaitExit(RunningProcess.LIMIT)).as(hook.text()).isZero();
+        assertThat(pods.get(FOUNDERS).terminate()).isZero();
+    }
+
+    @Test
+    void a_pod_with_groups_stays_in_them_until_it_is_removed_and_may_then_come_back() throws Exception {
+        hasGroups = true;
+        startPods();
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            ClusterAdmin catalog = client.group("_catalog").admin();
+            ClusterAdmin orders = client.group("orders").admin();
+            awaitVoters(catalog, FOUNDERS + 1);
+            assertThat(client.admin().createGroup("orders", "store", List.of(), RunningProcess.LIMIT))
+                    .isTrue();
+
+            stopLastPod();
+            assertThat(orders.members().all()).hasSize(FOUNDERS + 1);
+            assertThat(catalog.members().all()).hasSize(FOUNDERS + 1);
+
+            RunningProcess removal = run("raft-client -e " + url(0) + " members remove pod-3 --yes", 0);
+            assertThat(removal.awaitExit(RunningProcess.LIMIT))
+                    .as(removal.text())
+                    .isZero();
+            pods.put(FOUNDERS, run(start, FOUNDERS));
+            awaitVoters(catalog, FOUNDERS + 1);
+            assertThat(orders.members().all()).hasSize(FOUNDERS);
+        }
+    }
+
+    @Test
+    void a_pod_beyond_the_first_three_gives_up_its_vote_and_gets_it_back() throws Exception {
+        startPods();
         try (RaftClient client = RaftClient.connect(url(0))) {
             awaitVoters(client.admin(), FOUNDERS + 1);
             client.submit("SET x=1").join();
 
-            RunningProcess hook = run(beforeStop, FOUNDERS);
-            assertThat(hook.awaitExit(RunningProcess.LIMIT)).as(hook.text()).isZero();
+            stopLastPod();
             assertThat(client.admin().members().all()).hasSize(FOUNDERS);
-            assertThat(pods.get(FOUNDERS).terminate()).isZero();
 
             pods.put(FOUNDERS, run(start, FOUNDERS));
             awaitVoters(client.admin(), FOUNDERS + 1);
