@@ -357,14 +357,16 @@ final class Diagnosis {
         if (leader.isPresent() && node.role().equals(NodeStatus.REMOVED)) {
             problem(
                     name(node) + " was removed, but still runs",
-                    "stop it, or add it again: ",
+                    change.retire(node.id()),
+                    ", or add it again: ",
                     change.add(node.id(), node.url().toString()));
         } else if (report.filter(own -> own.is("parked")).isPresent()) {
             problem(
                     name + " is parked: it takes no part in elections",
                     "check whether it was removed: ",
                     change.list(),
-                    "; if so, stop it");
+                    "; if so, ",
+                    change.retire(node.id()));
         } else if (leader.isPresent() && !follows(node, leader.get())) {
             problem(
                     name + " does not follow the leader " + leader.get().name() + ": it is a " + node.role()

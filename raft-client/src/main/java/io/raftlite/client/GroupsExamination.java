@@ -286,10 +286,7 @@ final class GroupsExamination {
             problem(
                     orphan.node() + " runs a leftover of " + orphan.group() + ": it is no member of such a group",
                     "unless you need its data, delete this copy: ",
-                    new Advice(
-                            "ClusterAdmin.pruneGroup(\"" + orphan.group() + "\", \"" + orphan.node() + "\")",
-                            "raft-client groups prune " + orphan.group() + " "
-                                    + DisplayText.shellQuoted(orphan.node())));
+                    new MemberAdvice(orphan.group()).prune(orphan.node()));
         }
     }
 

@@ -32,6 +32,19 @@ record MemberAdvice(String group) {
         return advice("remove(\"" + id + "\")", " remove " + DisplayText.shellQuoted(id));
     }
 
+    /** Returns how to get rid of a removed member. Its node may still serve other groups, unless it has left the catalog. */
+    Advice retire(String id) {
+        return group.isEmpty() || group.equals(Groups.CATALOG)
+                ? Advice.of("stop it")
+                : Advice.of("delete its copy: ", prune(id));
+    }
+
+    Advice prune(String node) {
+        return new Advice(
+                "ClusterAdmin.pruneGroup(\"" + group + "\", \"" + node + "\")",
+                "raft-client groups prune " + group + " " + DisplayText.shellQuoted(node));
+    }
+
     Advice replace(String id) {
         return advice(
                 "replace(\"" + id + "\", newId, newUrl, wait)",

@@ -119,9 +119,10 @@ final class MembersCommand extends Subcommand {
             throws IOException {
         requireId(id);
         if (options.force) {
-            confirm("Really " + verb + " " + id + ", even if the cluster may lose its majority?");
+            String scope = verb.equals("remove") ? scope("from") : "";
+            confirm("Really " + verb + " " + id + scope + ", even if the cluster may lose its majority?");
         } else if (verb.equals("remove")) {
-            confirm("Remove the member " + id + "?");
+            confirm("Remove the member " + id + scope("from") + "?");
         }
         CommandContext context = context();
         ClusterAdmin admin = options.force ? context.admin().forced() : context.admin();
@@ -148,7 +149,7 @@ final class MembersCommand extends Subcommand {
         requireId(old);
         requireId(id);
         URI address = address(url);
-        confirm("Replace the member " + old + " with " + id + "?");
+        confirm("Replace the member " + old + " with " + id + scope("in") + "?");
         CommandContext context = context();
         try {
             return new MemberReplacement(context, root().group(), old, id, address)
@@ -156,6 +157,15 @@ final class MembersCommand extends Subcommand {
         } catch (RaftClientException groupRequired) {
             return new NodeRemoval(context, old).replace(id, address, wait, root().terminal());
         }
+    }
+
+    /** Returns which groups a removal concerns, for a question. The nodes are asked only if a person will read it. */
+    private String scope(String preposition) {
+        if (!root().group().isEmpty()) {
+            return " " + preposition + " the group " + root().group();
+        }
+        boolean asks = !root().skipsConfirmation() && root().terminal().interactive();
+        return asks && context().admin().hasGroups() ? " " + preposition + " all its groups" : "";
     }
 
     private static URI address(String text) {

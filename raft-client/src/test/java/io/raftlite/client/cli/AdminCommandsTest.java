@@ -265,6 +265,20 @@ class AdminCommandsTest {
         assertThat(err.toString()).contains("raft-node --groups").doesNotContain("needs --group");
     }
 
+    @Test
+    void the_question_before_a_removal_says_which_groups_it_concerns() {
+        node.on("/groups", new FakeNode.Response(200, "{\"groups\":[]}"));
+
+        run(true, "n\n", "members", "remove", "D");
+        run(true, "n\n", "members", "replace", "D", "E", "http://e:1");
+        run(true, "n\n", "--group", "orders", "members", "remove", "D");
+
+        assertThat(err.toString())
+                .contains("Remove the member D from all its groups? [y/N]")
+                .contains("Replace the member D with E in all its groups? [y/N]")
+                .contains("Remove the member D from the group orders? [y/N]");
+    }
+
     private static FakeNode.Response catalog(long index, String group, String leftovers) {
         return new FakeNode.Response(
                 200, "{\"index\":" + index + ",\"group\":" + group + ",\"leftovers\":[" + leftovers + "]}");

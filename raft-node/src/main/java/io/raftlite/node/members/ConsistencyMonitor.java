@@ -172,8 +172,8 @@ public final class ConsistencyMonitor {
                     index);
         } else {
             halt.accept("its data differs from that of most members since index " + index
-                    + " at the latest; keep the directory, and replace this member: raft-client members replace "
-                    + node.status().self() + " NEW-ID NEW-URL");
+                    + " at the latest; keep the directory, and replace this member: "
+                    + new MemberAdvice(node.status().self(), node.url()).replace());
         }
     }
 }

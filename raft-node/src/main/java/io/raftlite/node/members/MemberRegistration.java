@@ -1,7 +1,6 @@
 package io.raftlite.node.members;
 
 import io.raftlite.Member;
-import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.node.http.JsonBuilder;
 import java.io.IOException;
@@ -79,8 +78,7 @@ public final class MemberRegistration {
             Status status = node.status();
             String address = node.url().toString();
             if (isRemoved(status)) {
-                warn("was removed from the cluster; stop it, or add it again: raft-client members add "
-                        + addArguments(status.self(), address));
+                warn(new MemberAdvice(status.self(), node.url()).afterRemoval());
             } else {
                 change(status).ifPresent(change -> change(change, address));
             }
@@ -105,10 +103,6 @@ public final class MemberRegistration {
                 && status.configurationIndex() <= status.commitIndex()
                 && !status.configuration().contains(status.self());
         return status.leader().isNone() && (status.parked() || isLeftOut);
-    }
-
-    private static String addArguments(NodeId id, String address) {
-        return id.value().equals(address) ? address : id + " --url " + address;
     }
 
     private void change(String change, String address) {

@@ -9,7 +9,8 @@ public sealed class StorageException extends IOException permits NewerFormatExce
      * has acknowledged.
      */
     static final String REMEDY =
-            "; keep this directory, and replace this member with a new one: raft-client members replace";
+            "; keep this directory, and replace this member with a new one: raft-client members replace"
+                    + " (with --group NAME if only one of several groups is affected)";
 
     private static final long serialVersionUID = 1L;
 

@@ -6,6 +6,9 @@ import {byId, html, set, sync, write} from "./dom.js";
 import {number, plural, quoted} from "./words.js";
 
 const dialog = byId("change");
+// The page of a group changes only that group. Without --group, "members remove" would change all of them.
+const group = location.pathname.match(/\/groups\/([a-z0-9_-]+)\/[^/]*$/)?.[1];
+const client = group ? `raft-client --group ${group}` : "raft-client";
 let cluster = {nodes: [], voters: []};
 let pending = null;
 
@@ -13,7 +16,7 @@ const isVoter = node => node.kind === "voter" || node.kind === "leaving";
 
 function majorityWith(voters) {
   const failures = voters - majorityOf(voters);
-  return `The cluster then has ${plural(voters, "voter")} and needs ${majorityOf(voters)} of them, so it tolerates`
+  return `The ${group ? "group" : "cluster"} then has ${plural(voters, "voter")} and needs ${majorityOf(voters)} of them, so it tolerates`
     + ` ${failures === 0 ? "no failure" : plural(failures, "failure")}.`;
 }
 
@@ -23,7 +26,7 @@ const CHANGES = {
     isOffered: node => isVoter(node) && roleOf(node) === "follower",
     title: node => `Make ${node.name} the leader?`,
     effect: () => "The majority stays as it is. Commands wait for some milliseconds, until the new leader leads.",
-    command: node => `raft-client transfer ${quoted(node.id)}`,
+    command: node => `${client} transfer ${quoted(node.id)}`,
     send: node => post("/api/v1/transfer", {to: node.id})
   },
   promote: {
@@ -31,17 +34,17 @@ const CHANGES = {
     isOffered: node => node.kind === "learner",
     title: node => `Let ${node.name} vote?`,
     effect: () => majorityWith(cluster.voters.length + 1),
-    command: node => `raft-client members promote ${quoted(node.id)}`,
+    command: node => `${client} members promote ${quoted(node.id)}`,
     send: (node, index) => post("/api/v1/members", {change: "promote", id: node.id, index})
   },
   remove: {
     label: "Remove",
     isOffered: node => !isVoter(node) || cluster.voters.length > 1,
-    title: node => `Remove ${node.name} from the cluster?`,
+    title: node => `Remove ${node.name} from ${group ? `the group ${group}` : "the cluster"}?`,
     effect: node => isVoter(node)
       ? `${majorityWith(cluster.voters.length - 1)}${node === cluster.leader ? " Another member takes the lead first." : ""}`
       : `${node.name} has no vote, so the majority stays as it is.`,
-    command: node => `raft-client members remove ${quoted(node.id)}`,
+    command: node => `${client} members remove ${quoted(node.id)}`,
     send: (node, index) => post("/api/v1/members", {change: "remove", id: node.id, index})
   }
 };
