@@ -409,6 +409,7 @@ final class Diagnosis {
         }
         examineConfiguration();
         if (groupContext.isEmpty()) {
+            findings.addAll(NodeFindings.ofFounders(reports));
             SecurityFindings.findings(reports, Instant.now()).stream()
                     .filter(Finding::isProblem)
                     .forEach(findings::add);

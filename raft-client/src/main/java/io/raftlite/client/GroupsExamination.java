@@ -100,6 +100,9 @@ final class GroupsExamination {
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
         examineLeftovers();
         findings.addAll(NodeFindings.ofMachines(List.copyOf(reports.values())));
+        findings.addAll(NodeFindings.ofFounders(surveys.values().stream()
+                .flatMap(survey -> survey.aggregator().reports().stream())
+                .toList()));
         findings.addAll(SecurityFindings.findings(List.copyOf(reports.values()), Instant.now()));
         findings.sort(Comparator.comparing(finding -> !finding.isProblem()));
         return findings;

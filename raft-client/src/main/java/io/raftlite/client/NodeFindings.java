@@ -2,11 +2,16 @@ package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +47,41 @@ final class NodeFindings {
                     "check the directory of --backups at " + name + ": its mount, its permissions and its free space");
         }
         return findings;
+    }
+
+    /**
+     * Returns a remark for each node that has fellow members, but would found a cluster alone on an empty disk.
+     *
+     * @param reports those of one cluster, or of all groups
+     */
+    static List<Finding> ofFounders(List<StatusReport> reports) {
+        Map<URI, Finding> found = new TreeMap<>();
+        for (StatusReport report : reports) {
+            if (report.is("foundsAlone")) {
+                StatusReport node = report.ofNode();
+                contact(report).ifPresent(contact -> found.putIfAbsent(node.url(), foundsAlone(node, contact)));
+            }
+        }
+        return List.copyOf(found.values());
+    }
+
+    /** Returns the port of another member, of a voter if there is one. */
+    private static Optional<URI> contact(StatusReport report) {
+        return report.members().stream()
+                .filter(member -> !member.id().equals(report.id()))
+                .min(Comparator.comparing(member -> !member.isVoter()))
+                .map(member -> Endpoint.withoutGroup(member.url()));
+    }
+
+    private static Finding foundsAlone(StatusReport node, URI contact) {
+        String join = "NodeConfig.joining(\"" + node.id() + "\", address, URI.create(\"" + contact + "\"))";
+        return new Finding(
+                false,
+                node.name()
+                        + " would found a second cluster if it lost its data, because its settings name no other member",
+                "restart it with its data, and with " + join + ", or raft-node with --join " + contact,
+                "restart it with its data, and add --join " + DisplayText.shellQuoted(contact.toString())
+                        + " to its flags; your own program uses NodeConfig.joining");
     }
 
     static Finding fullDisk(String node, String directory) {

@@ -67,6 +67,36 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_member_that_would_found_a_cluster_alone_is_a_remark_once_it_has_others() {
+        String alone = ",\"foundsAlone\":true";
+
+        assertThat(findings(node("A", "leader", member("A", "voter"), alone))).isEmpty();
+        assertThat(findings(
+                        node("A", "leader", ABC, alone),
+                        node("B", "follower", ABC, ""),
+                        node("C", "follower", ABC, "")))
+                .startsWith("remark: A would found a second cluster if it lost its data")
+                .contains("--join http://B:1")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void a_node_that_would_found_several_groups_alone_is_named_once() {
+        List<StatusReport> reports = Stream.of("orders", "carts")
+                .map(group -> StatusReport.of(
+                        URI.create("http://A:1/groups/" + group),
+                        Json.object("{\"id\":\"A\",\"name\":\"A/" + group + "\",\"foundsAlone\":true,\"members\":["
+                                        + ABC.replace(":1", ":1/groups/" + group) + "]}")
+                                .orElseThrow()))
+                .toList();
+
+        assertThat(NodeFindings.ofFounders(reports)).singleElement().satisfies(finding -> {
+            assertThat(finding.what()).startsWith("A would found");
+            assertThat(finding.adviceForShell()).contains("--join http://B:1 ");
+        });
+    }
+
+    @Test
     void one_that_is_silent_puts_the_quorum_at_risk() {
         assertThat(findings(node("A", "leader", ABC, ""), node("B", "follower", ABC, ""), silent("C")))
                 .contains("the quorum is at risk: 2 of 3 voters respond")

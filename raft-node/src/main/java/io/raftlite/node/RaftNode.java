@@ -107,6 +107,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     private final EventFeed feed;
     private final AccessDeniedLog refusals;
     private final CommonVersion version;
+    private final boolean foundsAlone;
     /** Started by the first call of {@link #commonVersion}, which most programs never make. */
     private final Supplier<SerialTask> versionCheck;
 
@@ -123,8 +124,10 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             Optional<DataDirectory> directory,
             StateMachine machine,
             Optional<NodeDatabase> database,
-            int commandVersion) {
+            int commandVersion,
+            boolean foundsAlone) {
         this.config = config;
+        this.foundsAlone = foundsAlone;
         this.refusals = new AccessDeniedLog(config.name());
         this.host = host;
         this.security = host.security();
@@ -281,7 +284,11 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             directory = Optional.of(NodeBootstrap.open(host, config, birth, driven, database, given));
             birth = directory.get().birth();
         }
-        RaftNode node = new RaftNode(host, config, budgets, birth, directory, driven, database, commandVersion);
+        // The catalog decides who founds its groups.
+        boolean foundsAlone =
+                given.isEmpty() && config.join().isEmpty() && config.members().size() == 1;
+        RaftNode node =
+                new RaftNode(host, config, budgets, birth, directory, driven, database, commandVersion, foundsAlone);
         boolean isStarted = false;
         try {
             node.handler = new NodeHandler(node, config, node.engine, node.callContext, api -> web.apply(node, api));
@@ -632,7 +639,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 lifecycle.cause().map(String::valueOf),
                 security.protection(),
                 machineReport,
-                host.drain());
+                host.drain(),
+                foundsAlone);
     }
 
     @Override

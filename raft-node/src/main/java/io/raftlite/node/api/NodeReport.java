@@ -26,6 +26,7 @@ import java.util.function.Supplier;
  * @param protection who can use the node
  * @param machine the state machine's part of the status, if it has one
  * @param drain that of the whole node
+ * @param foundsAlone whether its settings name no other member, so that it would found a cluster if its data were lost
  */
 public record NodeReport(
         String name,
@@ -43,7 +44,8 @@ public record NodeReport(
         Optional<String> halted,
         Protection protection,
         Optional<MachineReport> machine,
-        DrainRoutes.Node drain) {
+        DrainRoutes.Node drain,
+        boolean foundsAlone) {
     /**
      * Who can use a node.
      *
