@@ -1,0 +1,110 @@
+package io.raftlite.node.catalog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.calls.FakeCallContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Operations whose read of the catalog takes so long that their group is deleted and created again meanwhile. */
+class GroupAdminTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+
+    private final HeldCatalog catalog = new HeldCatalog();
+    private final GroupAdmin admin = new GroupAdmin(catalog, name -> false, 1);
+
+    /** A catalog whose first read the test completes. */
+    private static final class HeldCatalog implements CatalogGroup {
+        final CompletableFuture<Catalog.State> firstRead = new CompletableFuture<>();
+        final List<CatalogCommand> submitted = new ArrayList<>();
+        Catalog.State state = withOrders("first");
+        long nowNanos;
+
+        @Override
+        public Status status() {
+            return FakeCallContext.status(NodeId.of("A"), Status.RoleName.FOLLOWER, NodeId.NONE);
+        }
+
+        @Override
+        public long nanoTime() {
+            return nowNanos;
+        }
+
+        @Override
+        public Catalog.State state() {
+            return state;
+        }
+
+        @Override
+        public CompletableFuture<Catalog.State> read() {
+            return firstRead.isDone() ? completedFuture(state) : firstRead;
+        }
+
+        @Override
+        public CompletableFuture<String> submit(CatalogCommand command) {
+            submitted.add(command);
+            return completedFuture("");
+        }
+
+        @Override
+        public CompletableFuture<Catalog.State> await(Predicate<Catalog.State> condition, Duration timeout) {
+            return completedFuture(state);
+        }
+    }
+
+    private static Catalog.State withOrders(String id) {
+        TreeMap<String, String> nodes = new TreeMap<>(Map.of("A", "http://a:1"));
+        GroupEntry.Membership members =
+                new GroupEntry.Membership(id, 0, 1, nodes, new TreeSet<>(nodes.keySet()), new TreeSet<>());
+        GroupEntry group = new GroupEntry("orders", id, "store", nodes, 1, members, Optional.empty());
+        return new Catalog.State(new TreeMap<>(), new TreeMap<>(Map.of("orders", group)), List.of(), 9, 0);
+    }
+
+    @Test
+    void a_delete_that_waited_at_a_node_that_was_cut_off_spares_the_next_group() {
+        CompletableFuture<Boolean> delete = admin.delete("orders", WAIT);
+
+        catalog.nowNanos += Duration.ofSeconds(30).toNanos();
+        catalog.state = withOrders("second");
+        catalog.firstRead.complete(catalog.state);
+
+        assertThatThrownBy(delete::join).hasMessageContaining("created anew");
+        assertThat(catalog.submitted).isEmpty();
+    }
+
+    @Test
+    void a_delete_at_a_node_that_only_lags_takes_the_present_group() {
+        CompletableFuture<Boolean> delete = admin.delete("orders", WAIT);
+
+        catalog.state = withOrders("second");
+        catalog.firstRead.complete(catalog.state);
+
+        assertThat(delete).isCompletedWithValue(true);
+        assertThat(catalog.submitted).containsExactly(new CatalogCommand.Delete("orders", "second"));
+    }
+
+    @Test
+    void a_node_that_was_paused_during_its_read_reads_again_before_a_move() {
+        Catalog.State before = catalog.state;
+        CompletableFuture<Boolean> move = admin.move(GroupTarget.in(before, "orders"), "A", "B", WAIT);
+
+        catalog.nowNanos += Duration.ofSeconds(30).toNanos();
+        catalog.state = withOrders("second");
+        catalog.firstRead.complete(before);
+
+        assertThatThrownBy(move::join).hasMessageContaining("created anew");
+        assertThat(catalog.submitted).isEmpty();
+    }
+}
