@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -91,6 +92,10 @@ public final class SimFiles {
 
     public static FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
             throws IOException {
+        if (path.startsWith("/dev") || path.startsWith("/proc")) {
+            // Classes read these files once, so a fault there would make the first run differ from later ones.
+            throw new NoSuchFileException(path.toString());
+        }
         boolean creates =
                 options.contains(StandardOpenOption.CREATE) || options.contains(StandardOpenOption.CREATE_NEW);
         return ownVolume().open(path, creates, options.contains(StandardOpenOption.TRUNCATE_EXISTING));
