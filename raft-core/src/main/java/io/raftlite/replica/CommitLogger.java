@@ -24,6 +24,9 @@ import org.slf4j.MarkerFactory;
  *
  * <p>The lines have the beginning of a command's text. They have its size instead if the replica hides commands, or if the
  * log's configuration denies the marker {@code COMMAND_TEXT}.
+ *
+ * <p>Lines are counted and ranges are timed at every log level. The deadline of a range wakes the replica, so otherwise the
+ * level would change a simulated run.
  */
 final class CommitLogger {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
@@ -62,9 +65,6 @@ final class CommitLogger {
 
     /** Logs contiguous entries that follow the previous ones. */
     void committed(List<Entry> entries) {
-        if (!logger.isInfoEnabled(MARKER)) {
-            return;
-        }
         long now = clock.nanoTime();
         if (now - secondStartNanos >= SECOND_NANOS) {
             secondStartNanos = now;
@@ -75,8 +75,10 @@ final class CommitLogger {
             alone = shared.takeLines(alone);
         }
         linesThisSecond += alone;
-        for (Entry entry : entries.subList(0, alone)) {
-            logLine("index=" + entry.index() + " term=" + entry.term() + " " + text(entry));
+        if (logger.isInfoEnabled(MARKER)) {
+            for (Entry entry : entries.subList(0, alone)) {
+                logLine("index=" + entry.index() + " term=" + entry.term() + " " + text(entry));
+            }
         }
         if (alone < entries.size()) {
             extendRange(

@@ -104,13 +104,7 @@ final class NodeHost implements AutoCloseable {
         this.checks = new PeriodicChecks(background);
         this.drain = new LeadershipDrain(config, security.peers(), checks);
         checks.add(name + " [STATE] the check of the heap", this::checkHeap, () -> {});
-        checks.add(
-                name + " [STATE] the count of log lines",
-                logLines::hasDropped,
-                () -> logger.info(
-                        "{} [STATE] the groups have more events than the log takes dropped={}",
-                        name,
-                        logLines.takeDropped()));
+        checks.add(name + " [STATE] the count of log lines", this::reportDroppedLines, () -> {});
         for (int i = 0; i < BACKUPS_AT_A_TIME; i++) {
             checks.add(
                     name + " [SNAPSHOT] the scheduled backups",
@@ -303,6 +297,17 @@ final class NodeHost implements AutoCloseable {
             for (Consumer<Error> halt : halts) {
                 halt.accept(heapUsedUp);
             }
+        }
+        return false;
+    }
+
+    /** Asks for no task: the count depends on the log level, which must not change what is scheduled. */
+    private boolean reportDroppedLines() {
+        if (logLines.hasDropped()) {
+            logger.info(
+                    "{} [STATE] the groups have more events than the log takes dropped={}",
+                    config.name(),
+                    logLines.takeDropped());
         }
         return false;
     }
