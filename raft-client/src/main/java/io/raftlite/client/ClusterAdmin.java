@@ -359,6 +359,19 @@ public final class ClusterAdmin {
         return Json.isTrue(cluster.call(port(node), ClientRequest.delete("/api/v1/leftovers/" + name)), "deleted");
     }
 
+    /**
+     * Removes the deleted copies of a group from the trash of every node now, so that they cannot be brought back. A group that
+     * has the name now is not affected, and neither are backups. It can be repeated.
+     *
+     * @return the number of copies that were removed
+     * @throws Refused with the code {@code conflict} if a node may still have a copy; the other nodes have removed theirs
+     */
+    public int purgeGroup(String name) {
+        // Checks the name.
+        var unused = Endpoint.requireGroup(name);
+        return new GroupRequests(cluster).purge(name);
+    }
+
     private URI port(String id) {
         ClusterStatus status = status();
         return (status.needsGroup()
@@ -477,7 +490,8 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Deletes a created group with its data, if it exists. A node that is down deletes its data when it is back.
+     * Deletes a created group with its data, if it exists. A node that is down deletes its data when it is back. Each node
+     * keeps the files in its trash for up to a day, or until {@link #purgeGroup}.
      *
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again
      */

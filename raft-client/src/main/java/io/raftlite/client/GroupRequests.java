@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Lists groups, for {@link ClusterAdmin}. */
 record GroupRequests(ClientContext cluster) {
@@ -203,5 +205,41 @@ record GroupRequests(ClientContext cluster) {
                                 url))
                         .stream())
                 .toList();
+    }
+
+    /** Purges at every node that responds, and then throws if another one may still have a copy. */
+    int purge(String name) {
+        // Listed first: a leftover that is gone by now has reached the trash.
+        Groups groups = list();
+        List<String> missed = new ArrayList<>();
+        Stream.concat(groups.leftovers().stream(), groups.orphans().stream())
+                .filter(leftover -> leftover.group().equals(name))
+                .forEach(leftover -> missed.add(leftover.node() + " has not deleted its copy yet"));
+        Set<URI> nodes = new TreeSet<>();
+        Set<URI> responding = listAtAllNodes(nodes).keySet();
+        if (responding.isEmpty()) {
+            throw new Refused("these nodes have no groups", "no-such-path", "name nodes that run with --groups");
+        }
+        nodes.removeAll(responding);
+        nodes.forEach(node -> missed.add(node + " does not respond"));
+        int purged = 0;
+        for (URI node : responding) {
+            try {
+                purged +=
+                        (int) Json.number(cluster.call(node, ClientRequest.delete("/api/v1/trash/" + name)), "purged");
+            } catch (Refused refusal) {
+                if (!refusal.code().equals("group-required")) {
+                    throw refusal;
+                }
+                missed.add(node + " cannot purge before release 1.3");
+            }
+        }
+        if (!missed.isEmpty()) {
+            throw new Refused(
+                    "copies of " + name + " may remain (" + purged + " were removed): " + String.join("; ", missed),
+                    "conflict",
+                    "repeat it when raft-client doctor finds no problem");
+        }
+        return purged;
     }
 }

@@ -49,6 +49,7 @@ record NodeResponse(
             "index",
             "renewed",
             "deleted",
+            "purged",
             "drained",
             "held",
             "connections",

@@ -54,6 +54,7 @@ final class MultiGroupRoutes implements ResponseContext {
                     + " it with raft-node --groups, or give RaftGroups.builder a kind";
 
     private static final String LEFTOVERS = "/api/v1/leftovers/";
+    private static final String TRASH = "/api/v1/trash/";
     private static final String SEVERAL = "there are several groups on this port";
     private static final Pattern GROUP = Pattern.compile("/groups/([^/]+)(/.*)?");
     private static final Pattern OF_MEMBERS = Pattern.compile("(?:/groups/[^/]*)?/raft/.*");
@@ -95,7 +96,8 @@ final class MultiGroupRoutes implements ResponseContext {
                 new Route(Permission.READ, "GET", "/metrics", this::metrics),
                 new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
                 new Route(Permission.NOTHING, "GET", "/readyz", this::readiness, Parameter.ALL),
-                new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover)));
+                new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
+                new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
         admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, this).routes()));
         routes.add(
@@ -108,7 +110,8 @@ final class MultiGroupRoutes implements ResponseContext {
                 ResponseWriter.send(exchange, Problem.NO_SUCH_PATH.response(NO_KINDS, this));
             } else if (isOfCatalog
                     || paths.contains(exchange.getRelativePath())
-                    || exchange.getRelativePath().startsWith(LEFTOVERS)) {
+                    || exchange.getRelativePath().startsWith(LEFTOVERS)
+                    || exchange.getRelativePath().startsWith(TRASH)) {
                 api.handleRequest(exchange);
             } else {
                 noRoute(exchange);
@@ -238,6 +241,21 @@ final class MultiGroupRoutes implements ResponseContext {
                 .thenApply(
                         isDeleted -> new JsonBuilder().put("deleted", isDeleted).response())
                 .exceptionally(failure -> Problem.response(failure, this));
+    }
+
+    private CompletableFuture<ApiResponse> purge(ApiRequest request) {
+        String name = request.lastOfPath();
+        Addresses.requireGroup(name);
+        return CompletableFuture.supplyAsync(() -> purge(name), host.background())
+                .exceptionally(failure -> Problem.response(failure, this));
+    }
+
+    private ApiResponse purge(String name) {
+        try {
+            return new JsonBuilder().put("purged", host.purge(name)).response();
+        } catch (NodeException failure) {
+            throw new IllegalStateException("cannot purge the group " + name + ": " + failure.getMessage(), failure);
+        }
     }
 
     @Override

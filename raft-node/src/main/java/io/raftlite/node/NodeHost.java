@@ -105,6 +105,9 @@ final class NodeHost implements AutoCloseable {
         this.drain = new LeadershipDrain(config, security.peers(), checks);
         checks.add(name + " [STATE] the check of the heap", this::checkHeap, () -> {});
         checks.add(name + " [STATE] the count of log lines", this::reportDroppedLines, () -> {});
+        disk.map(GroupsDirectory::trash)
+                .ifPresent(
+                        trash -> checks.add(name + " [DISK] the check of the trash", trash::needsCheck, trash::check));
         for (int i = 0; i < BACKUPS_AT_A_TIME; i++) {
             checks.add(
                     name + " [SNAPSHOT] the scheduled backups",
@@ -254,12 +257,21 @@ final class NodeHost implements AutoCloseable {
                         .open(Addresses.groupAt(group.advertise()), birth, group.name(), new SerialExecutor(workers));
     }
 
-    /** Deletes the data of a group that does not run. */
+    /** Moves the data of a group that does not run to the trash. */
     void delete(String group) throws NodeException {
         try {
             if (disk.isPresent()) {
                 disk.get().delete(group);
             }
+        } catch (StorageException refused) {
+            throw NodeException.of(refused);
+        }
+    }
+
+    /** Removes the copies of a group from the trash, and returns their number. */
+    int purge(String group) throws NodeException {
+        try {
+            return disk.isPresent() ? disk.get().purge(group) : 0;
         } catch (StorageException refused) {
             throw NodeException.of(refused);
         }

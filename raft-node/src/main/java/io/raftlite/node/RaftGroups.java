@@ -276,6 +276,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /**
      * Deletes a group that was {@linkplain #create created}, with its data at every node. A node that is down does so when it is back.
+     * Each node keeps the files in its trash for up to a day, or until {@link #purge}.
      *
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again
      */
@@ -288,8 +289,9 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * Deletes the data of a group at this node for good, if there is any. Unless all members delete it, remove this node from
-     * the group first: the others refuse a member that has lost its data.
+     * Deletes the data of a group at this node, if there is any. Unless all members delete it, remove this node from the group
+     * first: the others refuse a member that has lost its data. The files stay in the node's trash for up to a day, or until
+     * {@link #purge}.
      *
      * @throws IllegalStateException if the group runs here: close it first
      * @throws NodeException if the data cannot be deleted
@@ -297,6 +299,18 @@ public final class RaftGroups implements AutoCloseable {
     public void delete(String name) throws NodeException {
         requireFixed(name);
         groups.delete(name);
+    }
+
+    /**
+     * Removes the files of deleted groups with this name from the trash of this node now, so that they cannot be brought back.
+     * A group that has the name now is not affected, and neither are backups.
+     *
+     * @return the number of copies that were removed
+     * @throws NodeException if a copy cannot be removed
+     */
+    public int purge(String name) throws NodeException {
+        Addresses.requireGroup(name);
+        return host.purge(name);
     }
 
     /** Drains this node, or ends that; see {@link RaftNode#setDrained}. */

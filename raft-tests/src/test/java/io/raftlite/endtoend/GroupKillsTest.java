@@ -276,7 +276,7 @@ class GroupKillsTest {
             await().atMost(WAIT).untilAsserted(() -> {
                 try (Stream<Path> groups = Files.list(directory.resolve(node).resolve("groups"))) {
                     assertThat(groups.map(group -> group.getFileName().toString())
-                                    .filter(name -> !name.equals("_catalog")))
+                                    .filter(name -> !name.equals("_catalog") && !name.startsWith(".trash-")))
                             .as("the data of " + node)
                             .containsExactlyInAnyOrderElementsOf(placed);
                 }

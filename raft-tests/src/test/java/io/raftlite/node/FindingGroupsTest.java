@@ -100,7 +100,8 @@ class FindingGroupsTest {
                             "/groups",
                             "/api/v1/groups",
                             "/api/v1/groups/{group}",
-                            "/api/v1/leftovers/{group}");
+                            "/api/v1/leftovers/{group}",
+                            "/api/v1/trash/{group}");
             RaftClient orders = client.group("orders");
             assertThat(admin.createGroup("orders", "store", List.of("B"), WAIT)).isTrue();
             assertThat(orders.increment("x", 1).join()).isEqualTo(1);

@@ -254,6 +254,7 @@ class RaftGroupsTest {
                 "PUT /api/v1/drain 403",
                 "DELETE /api/v1/drain 403",
                 "DELETE /api/v1/leftovers/orders 403",
+                "DELETE /api/v1/trash/orders 403",
                 "PUT /groups/orders/api/v1/drain 404")) {
             String[] words = refused.split(" ", -1);
             HttpRequest request = HttpRequest.newBuilder(members.get("A").resolve(words[1]))
@@ -381,6 +382,8 @@ class RaftGroupsTest {
         node.delete("sums");
 
         assertThat(node.groups()).isEmpty();
+        assertThat(directory.resolve("A/groups/sums")).doesNotExist();
+        assertThat(node.purge("sums")).isOne();
         assertThat(directory.resolve("A/groups")).isEmptyDirectory();
         assertThat(add(node.group("sums", Set.of("A"), new Registers()), 1)).isEqualTo(1);
     }

@@ -202,7 +202,7 @@ final class GroupsCommand extends Subcommand {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "Deletes a group with its data; asks first.")
+            description = "Deletes a group; asks first. The nodes keep its files for up to a day.")
     int delete(@Parameters(paramLabel = "NAME") String name, @Mixin Wait wait) throws IOException {
         requireName(name);
         confirm("Delete the group " + name + " with all its data?");
@@ -223,6 +223,21 @@ final class GroupsCommand extends Subcommand {
         context.print(
                 Map.of("deleted", isDeleted),
                 node + (isDeleted ? " has deleted its copy of " : " has no copy of ") + name);
+        return ExitCode.DONE;
+    }
+
+    @Command(
+            name = "purge",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Removes the deleted copies of a group now, which the nodes otherwise keep for a day; asks first.")
+    int purge(@Parameters(paramLabel = "NAME") String name) throws IOException {
+        requireName(name);
+        confirm("Remove the deleted copies of " + name + " from every node? That cannot be undone.");
+        CommandContext context = root().openWithoutGroup();
+        int copies = context.admin().purgeGroup(name);
+        context.print(
+                Map.of("purged", copies), "no node has a deleted copy of " + name + " any more; removed: " + copies);
         return ExitCode.DONE;
     }
 

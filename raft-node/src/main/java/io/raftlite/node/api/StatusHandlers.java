@@ -116,6 +116,7 @@ public final class StatusHandlers {
                 .put("fastestFlushMillis", TimeUnit.NANOSECONDS.toMillis(fsyncs.fastestNanos()))
                 .put("logBytes", disk.logBytes())
                 .put("snapshotBytes", disk.snapshotBytes())
+                .put("trashBytes", disk.trashBytes())
                 .put("freeBytes", disk.freeBytes());
     }
 

@@ -82,7 +82,7 @@ final class RestoreCapacity {
             String name = node.name(member.id());
             if (member.id().equals(status.self())) {
                 long freeBytes =
-                        node.resources().disk().map(DiskUsage::freeBytes).orElse(0L);
+                        node.resources().disk().map(DiskUsage::availableBytes).orElse(0L);
                 new Capacity(own.limitBytes(), freeBytes, false).require(name, backupBytes, stateBytes, diskBytes);
                 continue;
             }

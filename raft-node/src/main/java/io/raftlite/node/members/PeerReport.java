@@ -27,11 +27,12 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
         return json.get(field) instanceof JsonPrimitive value ? value.getAsString() : "";
     }
 
-    /** Returns the free space on its disk; 0 if unknown. */
+    /** Returns the free space on its disk, with what its trash would free; 0 if unknown. */
     public long freeDiskBytes() {
-        return json.get("disk") instanceof JsonObject disk
-                ? new PeerReport(member, disk, askedNanos).number("freeBytes", 0)
-                : 0;
+        PeerReport disk =
+                new PeerReport(member, json.get("disk") instanceof JsonObject own ? own : new JsonObject(), askedNanos);
+        long freeBytes = disk.number("freeBytes", 0);
+        return freeBytes == 0 ? 0 : freeBytes + disk.number("trashBytes", 0);
     }
 
     /** Returns whether it is the report of this member of this cluster. */

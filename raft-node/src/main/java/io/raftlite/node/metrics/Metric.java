@@ -74,6 +74,7 @@ enum Metric {
 
     LOG_BYTES("raft_log_bytes", "Size of the log's files, with those that are kept to be reused."),
     SNAPSHOT_BYTES("raft_snapshot_bytes", "Size of all snapshots on the disk."),
+    TRASH_BYTES("raft_trash_bytes", "Size of the deleted groups that the node still keeps."),
     DISK_FREE("raft_disk_free_bytes", "Free space on the disk with the data directory."),
     DISK_FULL("raft_disk_full", "Whether the disk has no space for the log or for a snapshot: 1 or 0."),
     STORE_KEYS("raft_store_keys", "Keys in the key-value store."),

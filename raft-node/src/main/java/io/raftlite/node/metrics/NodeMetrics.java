@@ -144,6 +144,7 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         resources.disk().ifPresent(disk -> {
             scrape.add(Metric.LOG_BYTES, disk.logBytes());
             scrape.add(Metric.SNAPSHOT_BYTES, disk.snapshotBytes());
+            scrape.add(Metric.TRASH_BYTES, disk.trashBytes());
             scrape.add(Metric.DISK_FREE, disk.freeBytes());
         });
     }

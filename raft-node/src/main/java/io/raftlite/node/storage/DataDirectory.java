@@ -409,7 +409,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the space that this directory takes now; reads its list of files. */
     public DiskUsage usage() {
-        return DiskUsage.of(directory);
+        return DiskUsage.of(directory, log.trashBytes());
     }
 
     /** Returns whether the disk has no space for what the log or a snapshot must write next. */

@@ -9,10 +9,11 @@ import java.nio.file.Path;
  * @param directory its absolute path
  * @param logBytes the files of the log, with those that are kept to be reused
  * @param snapshotBytes all snapshots, with unfinished ones
+ * @param trashBytes the {@link Trash} of the whole node, which becomes free space when that is needed
  * @param freeBytes the free space on the same disk; 0 may mean that it is unknown
  */
-public record DiskUsage(Path directory, long logBytes, long snapshotBytes, long freeBytes) {
-    static DiskUsage of(Path directory) {
+public record DiskUsage(Path directory, long logBytes, long snapshotBytes, long trashBytes, long freeBytes) {
+    static DiskUsage of(Path directory, long trashBytes) {
         long log = 0;
         long snapshots = 0;
         File[] files = directory.toFile().listFiles();
@@ -25,6 +26,11 @@ public record DiskUsage(Path directory, long logBytes, long snapshotBytes, long 
                 snapshots += file.length();
             }
         }
-        return new DiskUsage(directory.toAbsolutePath(), log, snapshots, DiskSpace.bytes(directory));
+        return new DiskUsage(directory.toAbsolutePath(), log, snapshots, trashBytes, DiskSpace.bytes(directory));
+    }
+
+    /** Returns the free space, with what the trash would free; 0 if unknown. */
+    public long availableBytes() {
+        return freeBytes == 0 ? 0 : freeBytes + trashBytes;
     }
 }

@@ -26,6 +26,19 @@ import org.jspecify.annotations.Nullable;
  * <p>It writes through the page cache: direct I/O needs as much CPU time, and would write aligned blocks repeatedly.
  */
 final class FileDisk implements Disk {
+    /** Holds space that it gives back when the disk is full. */
+    interface Reclaimer {
+        Reclaimer NONE = new Reclaimer() {};
+
+        /** Frees some space, and returns whether it had any; blocks. */
+        default boolean reclaim() {
+            return false;
+        }
+
+        /** Frees some space later, for a caller that retries by itself; does not block. */
+        default void reclaimSoon() {}
+    }
+
     /** The space that an operation may need if it writes into reserved space, or only changes names. */
     private static final int MIN_FREE_BYTES = 4_096;
 
@@ -36,6 +49,7 @@ final class FileDisk implements Disk {
 
     private final Path directory;
     private final Consumer<IOException> onFailedSync;
+    private final Reclaimer reclaimer;
 
     /**
      * Counts the fsyncs that have found no space. Such an fsync may drop all unwritten pages of its file, also those of
@@ -50,11 +64,12 @@ final class FileDisk implements Disk {
 
     /** @param onFailedSync is notified of each failed fsync, on the thread that has called it */
     FileDisk(Path directory, Consumer<IOException> onFailedSync) {
-        this(directory, onFailedSync, new AtomicLong());
+        this(directory, onFailedSync, new AtomicLong(), Reclaimer.NONE);
     }
 
     /** @param fullDiskFsyncs shared by all that write to the same files */
-    FileDisk(Path directory, Consumer<IOException> onFailedSync, AtomicLong fullDiskFsyncs) {
+    FileDisk(Path directory, Consumer<IOException> onFailedSync, AtomicLong fullDiskFsyncs, Reclaimer reclaimer) {
+        this.reclaimer = reclaimer;
         this.fullDiskFsyncs = fullDiskFsyncs;
         this.directory = directory;
         this.onFailedSync = onFailedSync;
@@ -81,6 +96,18 @@ final class FileDisk implements Disk {
 
     @Override
     public File reserve(String name, long sizeBytes) throws IOException {
+        while (true) {
+            try {
+                return reserveOnce(name, sizeBytes);
+            } catch (DiskFullException full) {
+                if (full instanceof DiskFullException.NoDescriptor || !reclaimer.reclaim()) {
+                    throw full;
+                }
+            }
+        }
+    }
+
+    private File reserveOnce(String name, long sizeBytes) throws IOException {
         requireSpace(sizeBytes);
         File file = create(name);
         try {
@@ -140,7 +167,7 @@ final class FileDisk implements Disk {
                             StandardOpenOption.READ,
                             StandardOpenOption.WRITE)));
         } catch (IOException failure) {
-            throw DiskSpace.explain(directory, failure, MIN_FREE_BYTES);
+            throw explain(failure, MIN_FREE_BYTES);
         }
     }
 
@@ -148,8 +175,16 @@ final class FileDisk implements Disk {
         try {
             step.run();
         } catch (IOException failure) {
-            throw DiskSpace.explain(directory, failure, bytes);
+            throw explain(failure, bytes);
         }
+    }
+
+    private IOException explain(IOException failure, long bytes) {
+        IOException explained = DiskSpace.explain(directory, failure, bytes);
+        if (explained instanceof DiskFullException && !(explained instanceof DiskFullException.NoDescriptor)) {
+            reclaimer.reclaimSoon();
+        }
+        return explained;
     }
 
     @Override

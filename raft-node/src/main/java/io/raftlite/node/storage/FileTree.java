@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Deletes directories recursively. */
+/** Deletes and measures directories recursively. */
 public final class FileTree {
     private FileTree() {}
 
@@ -22,6 +22,17 @@ public final class FileTree {
             } catch (UncheckedIOException unlisted) {
                 throw Objects.requireNonNull(unlisted.getCause());
             }
+        }
+    }
+
+    /** Returns the size of the files in a tree; 0 if it cannot be listed. */
+    static long bytes(Path directory) {
+        try (Stream<Path> tree = Files.walk(directory)) {
+            return tree.filter(file -> !Files.isDirectory(file))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        } catch (IOException | UncheckedIOException unlisted) {
+            return 0;
         }
     }
 }

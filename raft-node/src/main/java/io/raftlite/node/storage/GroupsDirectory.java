@@ -54,7 +54,7 @@ public final class GroupsDirectory implements AutoCloseable {
     private static final String MARKER = "needs-shared-log-";
     /** Begins the name of a file that records dropped writes of a log, whose directory was gone. */
     private static final String LOST = "lost-";
-    /** The name of a group's directory while it is being deleted. No group can have this name. */
+    /** What an interrupted deletion of release 1.2 has left. No group can have this name. */
     private static final String DELETED = ".deleted";
 
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(10);
@@ -69,6 +69,7 @@ public final class GroupsDirectory implements AutoCloseable {
     private final Sizes sizes;
     private final DataDirectory shared;
     private final SharedLog log;
+    private final Trash trash;
     /** Runs all checkpoints: an interrupt of an application's thread would close the files that all groups need. */
     private final ScheduledExecutorService checkpointer;
 
@@ -92,6 +93,11 @@ public final class GroupsDirectory implements AutoCloseable {
         this.data = data;
         this.sizes = sizes;
         this.shared = shared;
+        Path groups = data.resolve(GROUPS);
+        this.trash =
+                new Trash(name, groups, new FileDisk(groups, shared.diskFailure()::complete), Trash.Machine.of(groups));
+        // The groups that are about to be opened may need its space.
+        trash.check();
         this.checkpointer = Executors.newSingleThreadScheduledExecutor(WriteAheadLog.daemons("raft-settle-" + name));
         this.fsyncExecutor = Executors.newSingleThreadExecutor(WriteAheadLog.daemons("raft-disk-" + name));
         this.savers = WriteAheadLog.threads(SAVERS, "raft-snapshot-" + name);
@@ -210,26 +216,65 @@ public final class GroupsDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes the directory of a group that is not open, if there is one. After a crash, it is whole or gone. */
+    /** Moves the directory of a group that is not open, if there is one, to the {@link Trash}. After a crash, it is whole in one place. */
     public synchronized void delete(String group) throws StorageException {
         Path directory = of(data, group);
-        Path deleted = of(data, DELETED);
         try {
-            FileTree.delete(deleted);
+            FileTree.delete(of(data, DELETED));
             if (Files.exists(directory)) {
                 // Closed at once, because an open file cannot be moved on every system.
                 DirectoryLock.acquireForInspection(directory).close();
-                Files.move(directory, deleted);
+                makeComplete(group);
+                trash.add(group, directory);
+            }
+            // Also without a directory: the fsync of an earlier attempt may have failed.
+            if (Files.isDirectory(data.resolve(GROUPS))) {
                 disk(data.resolve(GROUPS)).fsyncDirectory();
-                FileTree.delete(deleted);
             }
         } catch (IOException failure) {
             throw StorageErrors.unusable(directory, failure);
         }
     }
 
+    /**
+     * Makes a directory independent of the shared log, which drops the writes of a group that is gone. A failure prevents no
+     * deletion, which may be the remedy for it: the marker then stays, so the copy is refused if it lacks writes.
+     */
+    private void makeComplete(String group) {
+        Disk disk = disk(of(data, group));
+        try {
+            Optional<String> marker = marker(disk);
+            if (marker.isPresent()) {
+                if (!marker.get().equals(MARKER + shared.incarnation())) {
+                    throw new StorageException("it needs another shared log");
+                }
+                checkpoint(group);
+                requireNothingLost(
+                        data.resolve(SHARED), DataDirectory.read(disk).incarnation());
+                disk.delete(marker.get());
+            }
+            // A close removes the marker without an fsync.
+            disk.fsyncDirectory();
+        } catch (IOException failure) {
+            logger.warn("[DISK] the copy of {} in the trash may lack its last writes: {}", group, failure.getMessage());
+        }
+    }
+
+    /** Removes the copies of a group from the trash now, and returns their number. */
+    public int purge(String group) throws StorageException {
+        try {
+            return trash.purge(group);
+        } catch (IOException failure) {
+            throw StorageErrors.unusable(data.resolve(GROUPS), failure);
+        }
+    }
+
+    public Trash trash() {
+        return trash;
+    }
+
     private Disk disk(Path directory) {
-        return new FileDisk(directory, shared.diskFailure()::complete, fullDiskFsyncs);
+        return new FileDisk(directory, shared.diskFailure()::complete, fullDiskFsyncs, trash);
     }
 
     private void requireWorkingDisk() throws StorageException {
@@ -385,6 +430,10 @@ public final class GroupsDirectory implements AutoCloseable {
 
         Disk disk() {
             return GroupsDirectory.this.disk(of(data, group));
+        }
+
+        long trashBytes() {
+            return trash.bytes();
         }
 
         Executor saver() {

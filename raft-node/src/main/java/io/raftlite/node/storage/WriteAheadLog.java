@@ -325,6 +325,11 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         return listener;
     }
 
+    /** Returns the size of the node's {@link Trash}; a node without groups has none. */
+    long trashBytes() {
+        return group == null ? 0 : group.trashBytes();
+    }
+
     /** Finishes the pending writes, and closes the files. Idempotent. */
     @Override
     public void close() throws IOException {

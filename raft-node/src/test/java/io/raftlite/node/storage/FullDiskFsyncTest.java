@@ -16,7 +16,8 @@ class FullDiskFsyncTest {
     void a_write_must_be_repeated_if_another_fsync_has_failed_before_its_own(@TempDir Path directory)
             throws IOException {
         AtomicLong fullDiskFsyncs = new AtomicLong();
-        try (Disk.File file = new FileDisk(directory, failure -> {}, fullDiskFsyncs).create("segment")) {
+        try (Disk.File file =
+                new FileDisk(directory, failure -> {}, fullDiskFsyncs, FileDisk.Reclaimer.NONE).create("segment")) {
             file.write(0, ByteBuffer.allocate(8));
             fullDiskFsyncs.incrementAndGet();
             file.write(8, ByteBuffer.allocate(8));

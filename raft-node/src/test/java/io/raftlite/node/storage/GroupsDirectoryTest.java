@@ -117,6 +117,60 @@ class GroupsDirectoryTest {
         }
     }
 
+    private Path onlyCopy(Path data) throws IOException {
+        try (Stream<Path> files = Files.list(data.resolve("groups"))) {
+            List<Path> all = files.toList();
+            assertThat(all).singleElement().asString().contains(".trash-orders.");
+            return all.get(0);
+        }
+    }
+
+    @Test
+    void a_group_that_is_deleted_after_a_crash_is_complete_without_its_node() throws IOException {
+        Path data = afterPowerLoss();
+
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+            node.delete("orders");
+        }
+
+        assertThat(GroupsDirectory.names(data)).isEmpty();
+        try (OfflineData copy = OfflineData.open(Files.move(onlyCopy(data), root.resolve("elsewhere")))) {
+            assertThat(copy.state().orElseThrow().tail()).containsExactly(ENTRY);
+        }
+    }
+
+    @Test
+    void a_group_whose_writes_were_dropped_can_be_deleted_and_its_copy_stays_refused() throws IOException {
+        Path data = afterPowerLoss();
+        Path away = Files.move(GroupsDirectory.of(data, "orders"), root.resolve("away"));
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+            // This waits for the checkpoint that drops them.
+            orders(node).close();
+            FileTree.delete(GroupsDirectory.of(data, "orders"));
+            Files.move(away, GroupsDirectory.of(data, "orders"));
+
+            node.delete("orders");
+        }
+
+        assertThatThrownBy(() -> OfflineData.open(onlyCopy(data))).hasMessageContaining("dropped the copies");
+    }
+
+    @Test
+    void the_usage_of_a_group_shows_the_trash_of_its_node_after_a_restart() throws IOException {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+            orders(node).close();
+            node.delete("orders");
+        }
+
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A");
+                DataDirectory group = orders(node)) {
+            assertThat(group.isNew()).isTrue();
+            assertThat(group.usage().trashBytes()).isGreaterThanOrEqualTo(32 << 10);
+            assertThat(node.purge("orders")).isOne();
+            assertThat(group.usage().trashBytes()).isZero();
+        }
+    }
+
     @Test
     void an_inspection_shows_that_too_and_changes_nothing() throws IOException {
         Path group = GroupsDirectory.of(afterPowerLoss(), "orders");
