@@ -1,0 +1,100 @@
+package io.raftlite.node;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.node.store.OneNode;
+import io.raftlite.replica.Origin;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Every release must open the directory that a node of 1.2 with groups left when it was killed. Never record it again.
+ *
+ * <p>The node A of the cluster {@code shop} was its only member. The last writes of each group are only in the shared log.
+ *
+ * <pre>
+ *   group      what it is           before its snapshot          after it
+ *   _catalog                        creates orders, sums, gone;  creates later
+ *                                   deletes gone
+ *   orders     a store              1 = "a lamp"                 2 = "a chair"
+ *   sums       a DurableSum         adds 1, and 10 with key k    adds 100
+ *   later      a store
+ *   accounts   a fixed store                                     ann = "100"
+ * </pre>
+ */
+class RecordedGroupsTest {
+    private static final Path RECORDED = Path.of("src", "test", "resources", "directories", "release-1.2.zip");
+
+    @TempDir
+    Path data;
+
+    private URI address;
+
+    @Test
+    void a_directory_of_release_1_2_has_its_catalog_its_stores_and_its_database() throws Exception {
+        unzip();
+        address = URI.create("http://localhost:" + OneNode.freePort());
+        NodeConfig config =
+                NodeConfig.builder("shop", "A", Map.of("A", address)).data(data).build();
+
+        try (RaftGroups node = RaftGroups.builder(config)
+                .stores()
+                .kind("sum", name -> new DurableSum(true))
+                .start()) {
+            node.store("accounts");
+            for (RaftNode group : node.groups().values()) {
+                group.ready().get(1, MINUTES);
+            }
+
+            assertThat(node.groups()).containsOnlyKeys("accounts", "later", "orders", "sums");
+            assertThat(get("/groups/orders/api/v1/kv/1?raw")).isEqualTo("a lamp");
+            assertThat(get("/groups/orders/api/v1/kv/2?raw")).isEqualTo("a chair");
+            assertThat(get("/groups/accounts/api/v1/kv/ann?raw")).isEqualTo("100");
+            RaftNode sums = node.find("sums").orElseThrow();
+            assertThat(add(sums, 10, "k")).as("the result of the first attempt").isEqualTo(11);
+            assertThat(add(sums, 1_000, "new")).isEqualTo(1_111);
+            assertThat(node.remove("orders", Duration.ofMinutes(1)).get(1, MINUTES))
+                    .isTrue();
+            assertThat(get("/api/v1/groups"))
+                    .contains("\"name\":\"later\"", "\"kind\":\"sum\"")
+                    .doesNotContain("gone", "orders");
+        }
+    }
+
+    private void unzip() throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(RECORDED))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.isDirectory()) {
+                    Files.createDirectories(data.resolve(entry.getName()));
+                } else {
+                    Files.copy(zip, data.resolve(entry.getName()));
+                }
+            }
+        }
+    }
+
+    private static long add(RaftNode sums, long number, String key) throws Exception {
+        return sums.submit(Sum.number(number), new Origin.Keyed(key))
+                .get(1, MINUTES)
+                .result()
+                .getLong();
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(address.resolve(path)).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+}
