@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.explore.Scopes;
 import io.raftlite.sim.EngineSeedRunner;
+import io.raftlite.sim.LifecycleSeedRunner;
 import io.raftlite.sim.explore.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,7 +147,8 @@ class MutantsTest {
                         List.of(() -> explore(mutant, search, start), () -> simulate(mutant, search, start));
                     case SIMULATION ->
                         List.of(() -> simulate(mutant, search, start), () -> explore(mutant, search, start));
-                    case DATABASE, LIFECYCLE -> List.of(() -> simulate(mutant, search, start));
+                    case DATABASE -> List.of(() -> simulate(mutant, search, start));
+                    case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case ENGINE -> List.of(() -> runEngine(mutant, new EngineSeedRunner(mutated), start));
                 };
@@ -164,12 +166,7 @@ class MutantsTest {
     }
 
     private static Optional<Detection> simulate(Mutant mutant, BiFunction<String, Long, String> search, long start) {
-        String way =
-                switch (mutant.finder()) {
-                    case DATABASE -> ViolationSearch.DURABLE_SEED;
-                    case LIFECYCLE -> ViolationSearch.LIFECYCLE_SEED;
-                    default -> ViolationSearch.SEED;
-                };
+        String way = mutant.finder() == Mutant.Finder.DATABASE ? ViolationSearch.DURABLE_SEED : ViolationSearch.SEED;
         for (long seed = 1; seed <= SEEDS; seed++) {
             String violation = search.apply(way, seed);
             if (!violation.isEmpty()) {
@@ -184,6 +181,16 @@ class MutantsTest {
             String violation = search.violation(seed);
             if (!violation.isEmpty()) {
                 return Optional.of(caught(mutant, violation, "engine, seed " + seed, start));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Detection> runLifecycle(Mutant mutant, LifecycleSeedRunner search, long start) {
+        for (long seed = 1; seed <= 2 * SEEDS; seed++) {
+            String violation = search.run(seed, 0).violation();
+            if (!violation.isEmpty()) {
+                return Optional.of(caught(mutant, violation, "lifecycle, seed " + seed, start));
             }
         }
         return Optional.empty();

@@ -1,7 +1,6 @@
 package io.raftlite.mutants;
 
 import io.raftlite.explore.Scopes;
-import io.raftlite.sim.LifecycleRun;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
 import io.raftlite.sim.explore.Exploration;
@@ -19,7 +18,6 @@ import java.util.function.BiFunction;
 public final class ViolationSearch implements BiFunction<String, Long, String> {
     static final String SEED = "seed";
     static final String DURABLE_SEED = "durable seed";
-    static final String LIFECYCLE_SEED = "lifecycle seed";
     static final String SCOPE = "scope";
     static final String SCENARIO = "story";
 
@@ -29,9 +27,6 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
             if (way.equals(SEED) || way.equals(DURABLE_SEED)) {
                 RandomRun.of(RunPlan.of(number).withDurableMachines(way.equals(DURABLE_SEED)));
                 return "";
-            }
-            if (way.equals(LIFECYCLE_SEED)) {
-                return LifecycleRun.violation(number);
             }
             if (way.equals(SCENARIO)) {
                 return scenario(number);

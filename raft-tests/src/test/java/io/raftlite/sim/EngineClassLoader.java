@@ -3,11 +3,11 @@ package io.raftlite.sim;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
-import java.net.URL;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.ClassWriter;
@@ -18,8 +18,9 @@ import net.bytebuddy.jar.asm.Type;
 
 /**
  * Loads its own copy of all our classes. In those of the node and of the transport, it redirects the calls for clocks, random
- * numbers, threads, waits and files to {@link SimJdk} and {@link SimFiles}. Everything else runs as it is shipped, so the
- * production code needs no parameters that only a simulation would use.
+ * numbers, threads, waits and files to {@link SimJdk} and {@link SimFiles}, those for ports and connections to {@link
+ * SimWiring}, and monitors to {@link SimThreads}. Everything else runs as it is shipped, so the production code needs no
+ * parameters that only a simulation would use.
  */
 public final class EngineClassLoader extends ClassLoader {
     private static final String OURS = "io.raftlite.";
@@ -28,11 +29,26 @@ public final class EngineClassLoader extends ClassLoader {
 
     /** Only the static methods of these classes are redirected. */
     private static final Set<String> WITH_STATICS = Set.of(
+            "io/raftlite/node/engine/InliningLimits",
+            "io/raftlite/node/http/HttpServer",
+            "io/raftlite/node/metrics/SystemLoad",
+            "io/raftlite/node/storage/DataDirectory",
+            "io/raftlite/node/storage/GroupsDirectory",
             "java/lang/System",
+            "java/lang/Thread",
+            "java/time/Instant",
+            "java/util/UUID",
             "java/nio/ByteBuffer",
             "java/nio/channels/FileChannel",
             "java/util/concurrent/Executors",
             "org/slf4j/LoggerFactory");
+
+    /** For each of these classes, the class whose method {@code create} replaces its constructor. */
+    private static final Map<String, String> FACTORIES = Map.of(
+            "io/raftlite/http/Links",
+            Type.getInternalName(SimWiring.class),
+            "io/raftlite/node/engine/GroupScheduler",
+            Type.getInternalName(SimLoop.class));
 
     /** For each JDK class, the simulated subclass that is created instead. */
     private static final Map<String, String> SUBCLASSES = Map.of(
@@ -46,9 +62,11 @@ public final class EngineClassLoader extends ClassLoader {
             Type.getInternalName(SimExecutor.class));
 
     /** The class of each substitute method, by the method's name and descriptor. */
-    private static final Map<String, String> SUBSTITUTES = substitutes(SimJdk.class, SimFiles.class);
+    private static final Map<String, String> SUBSTITUTES = substitutes(SimJdk.class, SimFiles.class, SimWiring.class);
 
-    private static final String TESTS = location(EngineClassLoader.class.getName());
+    /** The parts of the simulator that lie in the packages of the node and of the transport. */
+    private static final Pattern SIMULATOR =
+            Pattern.compile(".*\\.(MemoryVolume|MemoryDisk|MemoryChannel|Simulated\\w+|NodeInternals)(\\$.*)?");
 
     private final Map<String, byte[]> replaced;
 
@@ -74,12 +92,6 @@ public final class EngineClassLoader extends ClassLoader {
         return name.replace('.', '/') + ".class";
     }
 
-    /** Returns the directory or archive that has a class; empty for a class that only a mutant has. */
-    private static String location(String name) {
-        URL url = EngineClassLoader.class.getClassLoader().getResource(file(name));
-        return url == null ? "" : url.toString().substring(0, url.toString().lastIndexOf("io/raftlite/"));
-    }
-
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (!name.startsWith(OURS)) {
@@ -94,7 +106,7 @@ public final class EngineClassLoader extends ClassLoader {
     private Class<?> define(String name) throws ClassNotFoundException {
         byte[] bytes = replaced.containsKey(name) ? replaced.get(name) : read(name);
         if ((name.startsWith(OURS + "node.") || name.startsWith(OURS + "http."))
-                && !location(name).equals(TESTS)) {
+                && !SIMULATOR.matcher(name).matches()) {
             ClassWriter out = new ClassWriter(0);
             new ClassReader(bytes).accept(new RedirectedClass(out), 0);
             bytes = out.toByteArray();
@@ -125,12 +137,15 @@ public final class EngineClassLoader extends ClassLoader {
     }
 
     private static final class RedirectedClass extends ClassVisitor {
+        private String className;
+
         private RedirectedClass(ClassVisitor out) {
             super(Opcodes.ASM9, out);
         }
 
         @Override
         public void visit(int version, int access, String name, String signature, String parent, String[] interfaces) {
+            className = name;
             boolean isInterface = (access & Opcodes.ACC_INTERFACE) != 0;
             String extended = isInterface ? parent : SUBCLASSES.getOrDefault(parent, parent);
             super.visit(version, access, name, signature, extended, interfaces);
@@ -138,22 +153,50 @@ public final class EngineClassLoader extends ClassLoader {
 
         @Override
         public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] exceptions) {
-            return new RedirectedMethod(super.visitMethod(access, name, type, signature, exceptions));
+            MethodVisitor out =
+                    super.visitMethod(access & ~Opcodes.ACC_SYNCHRONIZED, name, type, signature, exceptions);
+            return new RedirectedMethod(new SimulatedMonitors(out, className, access), className);
         }
     }
 
     private static final class RedirectedMethod extends MethodVisitor {
-        private RedirectedMethod(MethodVisitor out) {
+        private final String className;
+
+        /** Whether the next instruction duplicates an object that a factory creates instead. */
+        private boolean skipsDuplicate;
+
+        private RedirectedMethod(MethodVisitor out, String className) {
             super(Opcodes.ASM9, out);
+            this.className = className;
+        }
+
+        private boolean hasFactory(String type) {
+            return FACTORIES.containsKey(type) && !type.equals(className);
+        }
+
+        @Override
+        public void visitInsn(int opcode) {
+            if (!skipsDuplicate) {
+                super.visitInsn(opcode);
+            }
+            skipsDuplicate = false;
         }
 
         @Override
         public void visitTypeInsn(int opcode, String type) {
-            super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? SUBCLASSES.getOrDefault(type, type) : type);
+            skipsDuplicate = opcode == Opcodes.NEW && hasFactory(type);
+            if (!skipsDuplicate) {
+                super.visitTypeInsn(opcode, opcode == Opcodes.NEW ? SUBCLASSES.getOrDefault(type, type) : type);
+            }
         }
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+            if (name.equals("<init>") && hasFactory(owner)) {
+                String returning = descriptor.replace(")V", ")L" + owner + ";");
+                super.visitMethodInsn(Opcodes.INVOKESTATIC, FACTORIES.get(owner), "create", returning, false);
+                return;
+            }
             if (opcode == Opcodes.INVOKESPECIAL) {
                 String created = name.equals("<init>") ? SUBCLASSES.getOrDefault(owner, owner) : owner;
                 super.visitMethodInsn(opcode, created, name, descriptor, isInterface);

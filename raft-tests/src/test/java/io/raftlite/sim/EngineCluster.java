@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * The nodes and groups of a run of the engine. Each group is a {@link Simulation} with all its checks; they share one
  * event queue.
  */
-final class EngineCluster {
+final class EngineCluster implements SimWorld {
     private final EngineSettings settings;
     private final Map<NodeId, SimHost> hosts = new TreeMap<>();
     private final List<Simulation> groups = new ArrayList<>();
@@ -61,7 +61,18 @@ final class EngineCluster {
         return groups.get(0);
     }
 
-    EventQueue eventQueue() {
+    @Override
+    public SimNetwork network() {
+        return first().network();
+    }
+
+    @Override
+    public Connections connections() {
+        return settings.connections();
+    }
+
+    @Override
+    public EventQueue eventQueue() {
         return first().eventQueue();
     }
 
@@ -91,7 +102,8 @@ final class EngineCluster {
         return List.copyOf(hosts.values());
     }
 
-    SimHost host(NodeId id) {
+    @Override
+    public SimHost host(NodeId id) {
         return hosts.get(id);
     }
 
@@ -100,8 +112,8 @@ final class EngineCluster {
         return host(node).process(group.server(node));
     }
 
-    /** Returns whether faults may still happen. */
-    boolean hasFaults() {
+    @Override
+    public boolean hasFaults() {
         return hasFaults;
     }
 
@@ -121,7 +133,8 @@ final class EngineCluster {
         each(Simulation::awaitCalm);
     }
 
-    void count(EngineSituation situation, boolean isReached) {
+    @Override
+    public void count(EngineSituation situation, boolean isReached) {
         if (isReached) {
             reached.add(situation);
         }

@@ -9,9 +9,6 @@ import java.util.List;
  *
  * @param maxThreadNanos how long a task may wait for its thread; the longer, the more groups share a round
  * @param crashesAtStart the probability that a process crashes at one of its first writes
- * @param socketBytes how many unread bytes fit into a connection
- * @param splits the probability that a write to a connection arrives in fragments
- * @param resets the probability that a connection ends within a write
  * @param shortages the probability that a single operation of a disk finds no space or no file descriptor
  */
 record EngineSettings(
@@ -22,9 +19,7 @@ record EngineSettings(
         MemoryVolume.Sizes sizes,
         long maxThreadNanos,
         double crashesAtStart,
-        int socketBytes,
-        double splits,
-        double resets,
+        SimWorld.Connections connections,
         double shortages) {
     static final int MAX_GROUPS = 20;
 
@@ -44,9 +39,10 @@ record EngineSettings(
                         Duration.ofMillis(random.oneOf(List.of(300, 1_000, 10_000)))),
                 random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
                 random.oneOf(List.of(0.0, 0.1, 0.5)),
-                random.oneOf(List.of(150, 4_096, 65_536, 65_536)),
-                random.oneOf(List.of(0.0, 0.1, 0.5)),
-                random.oneOf(List.of(0.0, 0.0, 0.002, 0.02)),
+                new SimWorld.Connections(
+                        random.oneOf(List.of(150, 4_096, 65_536, 65_536)),
+                        random.oneOf(List.of(0.0, 0.1, 0.5)),
+                        random.oneOf(List.of(0.0, 0.0, 0.002, 0.02))),
                 random.oneOf(List.of(0.0, 0.0, 0.002, 0.01)));
     }
 }

@@ -190,7 +190,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
         // The hard case of forwarding is a command that is executed, and whose result is lost.
         Lots random = context.jvm.random();
         if (context.world.hasFaults()
-                && random.happens(10 * context.world.settings().resets())) {
+                && random.happens(10 * context.world.connections().resets())) {
             context.world.sockets().opened(from, server.id()).forEach(socket -> socket.peer()
                     .resetAfter(random.between(0, 40), false));
         }

@@ -1,124 +1,370 @@
 package io.raftlite.sim;
 
-import static io.raftlite.sim.SafetyChecker.require;
+import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Configuration;
 import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.storage.MemoryVolume;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/**
- * Checks the guarantees of creating, moving and deleting groups. A group is identified by its id, because a name is
- * used again.
- */
+/** Checks the safety of logs, copies and names in a {@link LifecycleRun}. A group is identified by its id, because a name is used again. */
 final class LifecycleChecker {
-    private Catalog.State latest = new Catalog(() -> {}).state();
+    /** How long a node may need to act on what it could have learned from a member. */
+    static final long LEARNING_NANOS = 15 * SECOND;
 
-    /** The ids that each name has had, oldest first. */
-    private final Map<String, List<String>> ids = new HashMap<>();
+    /** How long a node may need to act on a call that has reached it. */
+    private static final long HALTING_NANOS = SECOND / 2;
 
-    /** The acknowledged numbers of each id, by log index. */
-    private final Map<String, Map<Long, Long>> acknowledged = new HashMap<>();
+    private record Application(long index, NumberList.Summary after) {}
 
-    private final Set<String> deleted = new HashSet<>();
+    /** A name in one cluster. A second log of the catalog is a second cluster. */
+    private record Name(long catalogLog, String name) {}
 
-    /** Returns the newest state that any node has applied. */
-    Catalog.State latest() {
-        return latest;
+    private final LifecycleRun run;
+    private final CatalogChecker catalogs;
+    private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
+    private final Map<Long, GroupHistory> submitted = new HashMap<>();
+    private final Map<Long, Application> applications = new HashMap<>();
+
+    /** The groups of each name, in the order of their first acknowledgements. */
+    private final Map<Name, List<GroupHistory>> bearers = new HashMap<>();
+
+    /** Since when each node could ask a member for the catalog, without a break. */
+    private final Map<NodeId, Long> connectedNanos = new HashMap<>();
+
+    /** The nodes that have been in the catalog, and were removed from it at some time. */
+    private final Set<NodeId> everRemoved = new HashSet<>();
+
+    /** The catalog's own group, or the only group of plain nodes; null until a node has started. */
+    private GroupHistory root;
+
+    LifecycleChecker(LifecycleRun run) {
+        this.run = run;
+        this.catalogs = new CatalogChecker(run, this);
     }
 
-    void applied(Catalog.State state) {
-        if (state.index() <= latest.index()) {
+    CatalogChecker catalogs() {
+        return catalogs;
+    }
+
+    GroupHistory root() {
+        return root;
+    }
+
+    Collection<GroupHistory> groups() {
+        return groups.values();
+    }
+
+    GroupHistory runTimeGroup(String name, String id) {
+        return groups.computeIfAbsent(id, none -> new GroupHistory(name, id, true));
+    }
+
+    /** Returns the members of the cluster, as far as they are committed. */
+    List<NodeId> nodes() {
+        return root == null || root.committedIndex < 0
+                ? run.settings().founderIds().stream().map(NodeId::of).toList()
+                : root.committed.members().stream().map(Member::id).toList();
+    }
+
+    boolean isRemoved(NodeId node) {
+        return everRemoved.contains(node) && !root.committed.contains(node);
+    }
+
+    boolean wasEverRemoved(NodeId node) {
+        return everRemoved.contains(node);
+    }
+
+    /** Fails the run, unless a founder of the group or of the catalog was wiped before its incarnation was recorded. */
+    void require(boolean holds, GroupHistory group, String guarantee, Object facts) {
+        if (holds) {
             return;
         }
-        for (GroupEntry group : state.groups().values()) {
-            if (!latest.group(group.name()).map(GroupEntry::id).equals(Optional.of(group.id()))) {
-                require(!ids(group.name()).contains(group.id()), "a deleted group has come back: " + group);
-                ids(group.name()).add(group.id());
+        if (!group.isExcused() && !(group.isRunTime && root.isExcused())) {
+            throw new SimulationException(guarantee + ": " + facts);
+        }
+        run.note(() -> "excused: " + guarantee + ": " + facts);
+        run.count("excused after the loss of an unrecorded founder");
+    }
+
+    /** Records that a node runs a copy. */
+    GroupCopy opened(LifecycleHost host, String name, String id, long incarnation, List<NodeId> founders) {
+        boolean isRunTime = host.volume().exists(directory(name).resolve("group"));
+        GroupHistory group = groups.computeIfAbsent(id, none -> new GroupHistory(name, id, isRunTime));
+        group.founders.addAll(founders);
+        if (name.equals(Catalog.NAME) || name.equals(LifecycleProgram.PLAIN)) {
+            root = group;
+        }
+        GroupCopy before = host.copy(name);
+        if (before != null && before.incarnation == incarnation) {
+            return before;
+        }
+        if (before != null) {
+            gone(before);
+        }
+        // A power loss may undo a deletion.
+        GroupCopy copy = group.copies.stream()
+                .filter(known -> known.incarnation == incarnation)
+                .findAny()
+                .orElseGet(() -> new GroupCopy(group, host, incarnation, !founders.isEmpty()));
+        group.copies.remove(copy);
+        group.copies.add(copy);
+        copy.state = GroupCopy.State.KEPT;
+        host.add(copy);
+        run.note(() ->
+                copy + " begins as " + (copy.isFounder ? "a founder" : "a joiner") + ", incarnation " + incarnation);
+        run.nemesis().aimAt(copy);
+        return copy;
+    }
+
+    private static Path directory(String name) {
+        return name.equals(LifecycleProgram.PLAIN) ? MemoryVolume.DATA : GroupsDirectory.of(MemoryVolume.DATA, name);
+    }
+
+    /** Records a new status of a copy. */
+    @SuppressWarnings("ReferenceEquality") // Most steps keep the object of the configuration.
+    void stepped(GroupCopy copy, Status status) {
+        Status before = copy.status;
+        GroupHistory group = copy.group;
+        Configuration configuration = status.configuration();
+        copy.status = status;
+        copy.durableIndex = Math.max(copy.durableIndex, status.durableIndex());
+        if (status.configurationIndex() > 0 && status.configurationIndex() <= status.durableIndex()) {
+            copy.recorded = configuration;
+        }
+        if (configuration != before.configuration() && configuration.logId() != 0) {
+            group.proposedLogs.add(configuration.logId());
+        }
+        if (status.logId() != 0 && status.logId() != copy.logId) {
+            identified(copy, status.logId());
+        }
+        if (status.configurationIndex() > group.committedIndex
+                && status.configurationIndex() <= status.commitIndex()
+                && copy.logId == group.firstLog()
+                && !configuration.members().isEmpty()) {
+            committed(group, status);
+        }
+        if (status.isLeader() && !(before.isLeader() && before.term() == status.term())) {
+            run.note(() -> copy + " leads in term " + status.term() + " with " + status.lastIndex() + " entries");
+            run.count(LifecycleSituation.ELECTION, true);
+            run.elected(copy);
+        }
+    }
+
+    private void identified(GroupCopy copy, long logId) {
+        GroupHistory group = copy.group;
+        require(copy.logId == 0, group, "two logs are spliced", copy + " changes the id of its log");
+        copy.logId = logId;
+        if (!group.logs.contains(logId)) {
+            group.logs.add(logId);
+            run.note(() -> copy + " knows log number " + group.logs.size() + ", with the id " + logId);
+            require(group.logs.size() == 1 || group.mayHaveSecondLog, group, "a group is founded twice", copy);
+            run.count(LifecycleSituation.SECOND_LOG, group.logs.size() > 1);
+        }
+    }
+
+    private void committed(GroupHistory group, Status status) {
+        Configuration next = status.configuration();
+        for (Member member : group.committed.members()) {
+            boolean waits = next.member(member.id())
+                    .filter(now -> now.kind() == Member.Kind.JOINING)
+                    .isPresent();
+            run.count(LifecycleSituation.VOTE_OF_DEAD_VOTER_GIVEN_AWAY, member.kind() == Member.Kind.VOTER && waits);
+            if (group == root && !next.contains(member.id())) {
+                everRemoved.add(member.id());
             }
         }
-        latest = state;
+        group.committed = next;
+        group.committedIndex = status.configurationIndex();
+        run.note(() -> group + " commits at " + status.configurationIndex() + ": " + next);
     }
 
-    private List<String> ids(String name) {
-        return ids.computeIfAbsent(name, none -> new ArrayList<>());
+    /** Records that the operator wipes a copy. */
+    void wiped(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        if (group.isUnrecorded(copy) && !group.isDeleted) {
+            run.note(() -> copy + " is lost before a majority of the others has recorded it");
+            run.count(LifecycleSituation.FOUNDER_WIPED_BEFORE_IT_WAS_RECORDED, true);
+            group.hasUnrecordedLoss = true;
+        }
+        group.mayHaveSecondLog |= copy.isFounder && !(group.isRunTime && group.isFounded);
+        copy.state = GroupCopy.State.WIPED;
     }
 
-    /** Records that a delete begins, and returns what to run when it is done. */
-    Runnable deletes(String name) {
-        List<String> known = List.copyOf(ids(name));
-        return () -> deleted.addAll(known);
+    /** Checks a copy that its node has deleted. */
+    private void gone(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        copy.state = GroupCopy.State.GIVEN_UP;
+        copy.node = null;
+        copy.host.remove(copy);
+        run.note(() -> copy + " is given up");
+        run.count(LifecycleSituation.COPY_GIVEN_UP, true);
+        SafetyChecker.require(
+                copy.host.volume().wasEverFull() || isOnDisk(copy), "a copy is destroyed at once: " + copy);
+        if (group.isDeleted || group.acknowledgedIndex == 0 || !group.isOfFirstLog(copy)) {
+            return;
+        }
+        long needed = Math.min(group.acknowledgedIndex, copy.durableIndex);
+        boolean hasOther = group.copies.stream()
+                .filter(other -> other.state != GroupCopy.State.GIVEN_UP)
+                .anyMatch(other -> group.isOfFirstLog(other) && other.durableIndex >= needed);
+        require(hasOther, group, "the last copy of a live group is given up", copy);
     }
 
-    /** Records that a write begins, and returns a callback for the index of its acknowledgement. */
-    LongConsumer writes(String name, String id, long number) {
-        boolean isDeleted = deleted.contains(id);
-        List<String> all = ids(name);
-        boolean hasSuccessor =
-                all.subList(all.indexOf(id) + 1, all.size()).stream().anyMatch(acknowledged::containsKey);
-        return index -> {
-            require(!isDeleted, "a group acknowledges a write after its delete was done: " + name);
-            require(!hasSuccessor, "two groups with one name acknowledge writes: " + name);
-            Long other =
-                    acknowledged.computeIfAbsent(id, none -> new TreeMap<>()).put(index, number);
-            require(other == null, "a group acknowledges two writes at one index: " + name + " at " + index);
+    /** Returns whether a disk still has a copy, wherever its directory is. */
+    private static boolean isOnDisk(GroupCopy copy) {
+        MemoryVolume volume = copy.host.volume();
+        for (Path file : volume.tree(MemoryVolume.DATA)) {
+            try {
+                if (file.endsWith("identity")
+                        && new String(volume.bytes(file), StandardCharsets.UTF_8).contains("=" + copy.incarnation)) {
+                    return true;
+                }
+            } catch (NoSuchFileException impossible) {
+                throw new IllegalStateException(impossible);
+            }
+        }
+        return false;
+    }
+
+    /** Called once a second. */
+    void tick() {
+        for (LifecycleHost host : run.hosts()) {
+            for (GroupCopy copy : List.copyOf(host.copies())) {
+                if (!copy.runs()
+                        && !host.volume().exists(directory(copy.group.name).resolve("identity"))) {
+                    gone(copy);
+                }
+            }
+            if (reachesMember(host)) {
+                connectedNanos.putIfAbsent(host.id(), run.eventQueue().now());
+            } else {
+                connectedNanos.remove(host.id());
+            }
+        }
+    }
+
+    /** Returns whether a node can ask a member that it knows, and that has the latest catalog. */
+    private boolean reachesMember(LifecycleHost host) {
+        GroupCopy own = host.copy(Catalog.NAME);
+        if (own == null || !own.runs() || !host.isAwake() || run.nemesis().isNetworkSlow()) {
+            return false;
+        }
+        for (Member known : own.status.configuration().members()) {
+            LifecycleHost other = run.host(known.id());
+            GroupCopy copy = other.copy(Catalog.NAME);
+            if (other != host
+                    && other.isAwake()
+                    && copy != null
+                    && copy.runs()
+                    && copy.logId == own.logId
+                    && root.committed.contains(other.id())
+                    && (root.committed.contains(host.id())
+                            ? copy.status.isLeader()
+                            : !copy.status.leader().isNone())
+                    && catalogs.isLatest(other)
+                    && run.sockets().failure(host.id(), other.id()).isEmpty()
+                    && run.sockets().failure(other.id(), host.id()).isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Checks that each member applies a number at the same index, and after the same numbers. */
+    void applied(LifecycleHost host, long number, long index, NumberList.Summary after) {
+        Application own = new Application(index, after);
+        Application first = applications.putIfAbsent(number, own);
+        GroupHistory group = submitted.get(number);
+        if (first != null && !first.equals(own)) {
+            require(
+                    false,
+                    group,
+                    "members of one log have different data",
+                    group + " at " + host.id() + " has " + own + ", not " + first);
+        }
+    }
+
+    /** Records that a write begins, and returns what checks its index and result, if it is acknowledged. */
+    BiConsumer<Long, NumberList.Summary> writes(GroupCopy copy, long number) {
+        GroupHistory group = copy.group;
+        submitted.put(number, group);
+        GroupCopy catalog = copy.host.copy(Catalog.NAME);
+        long catalogLog = catalog == null || catalog.logId == 0 ? root.firstLog() : catalog.logId;
+        List<GroupHistory> earlier =
+                bearers.computeIfAbsent(new Name(catalogLog, group.name), none -> new ArrayList<>());
+        boolean hasSuccessor = earlier.contains(group) && earlier.get(earlier.size() - 1) != group;
+        boolean isDeleteDone = group.isDeleteDone;
+        boolean mayNotKnow = mayNotKnowOfDelete(copy);
+        boolean mustHalt = mustHalt(copy);
+        return (index, result) -> {
+            require(!mustHalt, group, "a founder serves alone after a member has called it wiped", copy);
+            if (mayNotKnow && (isDeleteDone || hasSuccessor)) {
+                run.count("excused at a removed node that reaches no member");
+            } else {
+                require(!isDeleteDone, group, "a group acknowledges a write after its delete was done", copy);
+                require(!hasSuccessor, root, "two groups with one name acknowledge writes", copy);
+            }
+            if (!earlier.contains(group) && !(mayNotKnow && !earlier.isEmpty())) {
+                earlier.add(group);
+            }
+            acknowledged(copy, index, result);
         };
     }
 
-    /** Returns what still differs from a cluster at rest that has all acknowledged writes; empty if nothing. */
-    String difference(Collection<LifecycleNode> nodes) {
-        if (!latest.leftovers().isEmpty()) {
-            return "leftovers remain: " + latest.leftovers();
-        }
-        for (LifecycleNode node : nodes) {
-            if (node.state().index() != latest.index() || !node.steps(latest).isEmpty()) {
-                return node.id() + " still has steps: " + node.steps(latest);
-            }
-            List<String> listed = latest.groups().values().stream()
-                    .filter(group -> group.members().has(node.id()))
-                    .map(GroupEntry::name)
-                    .toList();
-            if (!listed.equals(List.copyOf(node.locals().keySet()))) {
-                return node.id() + " has the data of " + node.locals().keySet() + ", not of " + listed;
-            }
-            for (String name : listed) {
-                String difference =
-                        difference(latest.groups().get(name), node.replica(name).orElseThrow());
-                if (!difference.isEmpty()) {
-                    return name + " at " + node.id() + " " + difference;
-                }
-            }
-        }
-        return "";
+    /** Returns whether a copy is the only voter of a log that it has founded alone, although a member has called it wiped. */
+    boolean mustHalt(GroupCopy copy) {
+        long agoNanos = copy.host.program().calledWipedAgoNanos(copy);
+        run.count(LifecycleSituation.SOLE_FOUNDER_CALLED_WIPED, agoNanos >= 0 && copy.isSoleFounder());
+        return agoNanos > HALTING_NANOS && copy.isSoleFounder();
     }
 
-    private String difference(GroupEntry group, LifecycleReplica member) {
-        if (!group.id().equals(member.data().file().id())
-                || !group.isFounded()
-                || group.move().isPresent()) {
-            return "is not complete: " + group;
+    /** Returns whether the catalog has stopped waiting for a member of a deleted group, and this node cannot have learned of it. */
+    private boolean mayNotKnowOfDelete(GroupCopy copy) {
+        long now = run.eventQueue().now();
+        long since = Math.max(connectedNanos.getOrDefault(copy.id(), now), copy.group.deletedNanos);
+        return copy.group.isDeleted
+                && now - since < LEARNING_NANOS
+                && copy.group.copies.stream().anyMatch(one -> everRemoved.contains(one.id()));
+    }
+
+    private void acknowledged(GroupCopy copy, long index, NumberList.Summary result) {
+        GroupHistory group = copy.group;
+        boolean isOtherLog = !group.acknowledged.isEmpty() && !group.acknowledged.containsKey(result.first());
+        require(!isOtherLog || group.mayHaveSecondLog, group, "two logs of one group acknowledge writes", copy);
+        group.acknowledged.merge(result.first(), result.count(), Math::max);
+        Long other = group.writes.put(List.of(result.first(), result.count()), result.hash());
+        require(other == null, group, "a group acknowledges two writes at one index", copy + " at " + index);
+        if (copy.logId == group.firstLog() && (group.firstNumber == 0 || group.firstNumber == result.first())) {
+            group.firstNumber = result.first();
+            group.acknowledgedIndex = Math.max(group.acknowledgedIndex, index);
         }
-        List<String> members = member.status().configuration().members().stream()
-                .map(Member::id)
-                .map(id -> id.value())
-                .toList();
-        if (member.status().leader().isNone()
-                || !members.equals(List.copyOf(group.members().addresses().keySet()))) {
-            return "does not follow a leader of " + group.members() + ": " + member.status();
-        }
-        Set<Long> numbers = new HashSet<>(((LifecycleNode.Numbers) member.machine()).state());
-        return numbers.containsAll(
-                        acknowledged.getOrDefault(group.id(), Map.of()).values())
-                ? ""
-                : "lacks acknowledged writes";
+    }
+
+    /** Records that a linearizable read begins, and returns what checks its result. */
+    Consumer<NumberList.Summary> reads(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        long first = group.firstNumber;
+        long count = group.acknowledged.getOrDefault(first, 0L);
+        return result -> {
+            boolean isOfOtherLog = group.mayHaveSecondLog && copy.logId != group.firstLog();
+            boolean hasAll = count == 0 || (result.first() == first && result.count() >= count);
+            require(hasAll || isOfOtherLog, group, "a read lacks acknowledged writes", copy + " returns " + result);
+        };
     }
 }

@@ -2,70 +2,103 @@ package io.raftlite.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Timeout(value = 2, unit = TimeUnit.HOURS)
+/**
+ * Whole nodes under operators and faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
+ * first seed, and {@code -Draft.lifecycle.seeds=N} the number of seeds of the long search.
+ */
+@Timeout(value = 6, unit = TimeUnit.HOURS)
 class LifecycleFaultsTest {
-    private static final int SAMPLE = 5;
-    private static final int ENOUGH = 100;
+    private static final int SAMPLE = 4;
+
+    /** The number of seeds that reach every operation, fault and situation. */
+    private static final int ENOUGH = 300;
+
+    private static final int REPORTED_EVENTS = 150;
+
+    private static final List<String> REFUSALS = List.of("conflict", "invalid-change", "no-leader", "catalog-changed");
 
     @Test
-    void groups_are_created_moved_and_deleted_under_faults() {
+    void nodes_keep_their_guarantees_while_they_are_operated() {
         Long only = Long.getLong("raft.seed");
         if (only == null) {
-            search(SAMPLE);
+            search(SAMPLE, 1);
             return;
         }
-        LifecycleRun run = new LifecycleRun(only);
-        String violation = run.violation();
-        run.eventLog().forEach(System.out::println);
-        assertThat(violation).isEmpty();
+        LifecycleSeedRunner.Result result = new LifecycleSeedRunner(Map.of()).run(only, Integer.MAX_VALUE);
+        System.out.println(result.report());
+        assertThat(result.violation()).isEmpty();
     }
 
     @Test
     @Tag("long")
-    void groups_are_created_moved_and_deleted_in_many_runs() {
+    void nodes_keep_their_guarantees_in_many_runs() {
         int seeds = Integer.getInteger("raft.lifecycle.seeds", ENOUGH);
+        int threads = Integer.getInteger("raft.threads", Runtime.getRuntime().availableProcessors());
 
-        Map<String, Long> totals = search(seeds);
+        Map<String, Long> totals = search(seeds, threads);
 
         if (seeds >= ENOUGH) {
-            assertThat(totals)
-                    .containsKeys("create done", "move done", "cancel done", "delete done", "direct change")
-                    .containsKeys("write", "crash after a step", "node replaced");
+            assertThat(totals.keySet())
+                    .containsAll(names("", LifecycleSituation.values()))
+                    .containsAll(names("operation ", LifecycleOperator.Operation.values()))
+                    .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
+                    .containsAll(names("refusal ", REFUSALS.toArray()));
         }
+    }
+
+    private static List<String> names(String prefix, Object[] kinds) {
+        return Arrays.stream(kinds).map(kind -> prefix + kind).toList();
     }
 
     @Test
-    void a_seed_gives_the_same_run() {
-        LifecycleRun first = new LifecycleRun(7);
-        LifecycleRun second = new LifecycleRun(7);
+    void a_seed_gives_the_same_run_whatever_ran_before() {
+        LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
+        LifecycleSeedRunner.Result first = runner.run(7, Integer.MAX_VALUE);
 
-        assertThat(first.violation()).isEqualTo(second.violation());
-        assertThat(first.counts()).isNotEmpty().isEqualTo(second.counts());
+        runner.run(8, 0);
+
+        assertThat(runner.run(7, Integer.MAX_VALUE)).isEqualTo(first);
     }
 
-    private static Map<String, Long> search(int seeds) {
+    /** Returns the sums of the counts of all runs. Each thread has its own class loader, because that has one run at a time. */
+    private static Map<String, Long> search(int seeds, int threads) {
         long first = Long.getLong("raft.first", 1);
-        Map<String, Long> totals = new TreeMap<>();
-        Map<Long, String> violations = new TreeMap<>();
-        for (long seed = first; seed < first + seeds; seed++) {
-            LifecycleRun run = new LifecycleRun(seed);
-            String violation = run.violation();
-            if (!violation.isEmpty()) {
-                System.out.println("seed " + seed + ": " + violation);
-                violations.put(seed, violation);
+        AtomicLong next = new AtomicLong(first);
+        Map<String, Long> totals = new ConcurrentSkipListMap<>();
+        SortedMap<Long, String> violations = new ConcurrentSkipListMap<>();
+        Runnable work = () -> {
+            LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
+            for (long seed = next.getAndIncrement(); seed < first + seeds; seed = next.getAndIncrement()) {
+                LifecycleSeedRunner.Result result = runner.run(seed, 0);
+                result.counts().forEach((what, count) -> totals.merge(what, count, Long::sum));
+                if (!result.violation().isEmpty()) {
+                    System.out.println("seed " + seed + ": " + result.violation());
+                    violations.put(seed, result.violation());
+                }
             }
-            run.counts().forEach((what, count) -> totals.merge(what, count, Long::sum));
-        }
-        System.out.println("runs of the lifecycle: " + totals);
-        assertThat(violations)
-                .as("violations by seed; -Dtest=LifecycleFaultsTest -Draft.seed=SEED prints the events of one")
+        };
+        Stream.generate(() -> CompletableFuture.runAsync(work, task -> new Thread(task).start()))
+                .limit(threads)
+                .toList()
+                .forEach(CompletableFuture::join);
+        totals.forEach((what, count) -> System.out.printf("%,12d  %s%n", count, what));
+        assertThat(violations.keySet())
+                .as(() -> new LifecycleSeedRunner(Map.of())
+                        .run(violations.firstKey(), REPORTED_EVENTS)
+                        .report())
                 .isEmpty();
         return totals;
     }

@@ -1,208 +1,280 @@
 package io.raftlite.sim;
 
-import io.raftlite.ConfigurationChange;
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.catalog.GroupEntry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** The administrators of a {@link LifecycleRun}. Their operations overlap, and they repeat those that were interrupted. */
+/**
+ * The operators of a {@link LifecycleRun}. Their operations overlap. They choose by the latest committed state, and change it only
+ * by requests to the nodes, and by starting, stopping and wiping machines.
+ */
 final class LifecycleOperator {
-    static final List<String> NAMES = List.of("x", "y", "z");
-    private static final Duration WAIT = Duration.ofSeconds(1);
+    enum Operation {
+        CREATE,
+        MOVE,
+        /** Moves a group to a node that has had it before. */
+        MOVE_BACK,
+        CANCEL,
+        DELETE,
+        CREATE_AGAIN,
+        CHANGE_GROUP,
+        CHANGE_CLUSTER,
+        ADD_NODE,
+        /** Removes a node, which keeps its disk and its service. */
+        REMOVE_NODE,
+        REPLACE_NODE,
+        /** Wipes a disk, and starts the node with its usual flags. */
+        WIPE,
+        /** Removes one or two nodes, wipes them, and adds them again. */
+        REINSTALL_NODE;
 
-    /** After this time, no operation is in flight that began before the replacement of a node. */
-    private static final long QUIET_NANOS = Duration.ofSeconds(8).toNanos();
-
-    private final LifecycleRun run;
-    private final Lots random;
-
-    /** The node that is being replaced, or was; empty for none. */
-    private String leaving = "";
-
-    private long leavingSinceNanos;
-
-    LifecycleOperator(LifecycleRun run) {
-        this.run = run;
-        this.random = run.random();
+        boolean needsCatalog() {
+            return compareTo(CHANGE_GROUP) <= 0;
+        }
     }
 
-    private List<String> targets() {
-        return run.nodes().stream()
-                .map(LifecycleNode::id)
-                .filter(id -> !id.equals(leaving))
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final LifecycleClient client;
+    private final Lots random;
+
+    LifecycleOperator(LifecycleRun run, Lots random) {
+        this.run = run;
+        this.checker = run.checker();
+        this.random = random;
+        this.client = new LifecycleClient(run, random);
+    }
+
+    LifecycleClient client() {
+        return client;
+    }
+
+    /** Operates the cluster until the faults end; blocks. */
+    void operate() {
+        LifecycleSettings settings = run.settings();
+        while (run.hasFaults()) {
+            run.threads().sleep(random.between(0, settings.operationPauseNanos() * settings.operators()));
+            if (run.hasFaults() && checker.root() != null) {
+                String name = random.oneOf(settings.names());
+                Operation operation = random.oneOf(settings.operations());
+                boolean lacksGroup =
+                        operation.needsCatalog() && catalog().group(name).isEmpty();
+                execute(lacksGroup ? Operation.CREATE : operation, name);
+            }
+        }
+    }
+
+    private Catalog.State catalog() {
+        return checker.catalogs().latest();
+    }
+
+    private void execute(Operation operation, String name) {
+        Optional<GroupEntry> group = catalog().group(name);
+        boolean isDone =
+                switch (operation) {
+                    case CREATE -> (group.isEmpty() || random.happens(0.2)) && create(name);
+                    case MOVE -> move(group.orElseThrow(), checker.nodes());
+                    case MOVE_BACK -> move(group.orElseThrow(), formerMembers(group.orElseThrow()));
+                    case CANCEL -> cancel(group.orElseThrow());
+                    case DELETE -> client.delete(name);
+                    case CREATE_AGAIN -> client.delete(name) && create(name);
+                    case CHANGE_GROUP -> changeMembers(history(group.orElseThrow()), checker.nodes());
+                    case CHANGE_CLUSTER -> changeMembers(checker.root(), installed());
+                    case ADD_NODE -> addNode().isPresent();
+                    case REMOVE_NODE -> checker.nodes().size() > 2 && remove(victim());
+                    case REPLACE_NODE -> replace(victim());
+                    case WIPE -> wipe(run.host(random.happens(0.3) ? NodeId.of("A") : random.oneOf(installed())));
+                    case REINSTALL_NODE -> reinstall();
+                };
+        if (isDone) {
+            run.count("operation " + operation);
+        }
+    }
+
+    GroupHistory history(GroupEntry group) {
+        return checker.runTimeGroup(group.name(), group.id());
+    }
+
+    private List<NodeId> installed() {
+        return run.hosts().stream()
+                .filter(LifecycleHost::isInstalled)
+                .map(LifecycleHost::id)
                 .toList();
     }
 
-    /** Begins a random operation. */
-    void act() {
-        String name = random.oneOf(NAMES);
-        Optional<GroupEntry> group = run.checker().latest().group(name);
-        long choice = random.between(0, 99);
-        if (group.isEmpty() || choice < 5) {
-            create(name);
-        } else if (choice < 15) {
-            delete(name);
-        } else if (group.get().move().isPresent() && choice < 50) {
-            GroupEntry.Move open = group.get().move().get();
-            move(name, open.to(), open.from(), "cancel");
-        } else if (choice < 70) {
-            move(
-                    name,
-                    random.oneOf(List.copyOf(group.get().members().addresses().keySet())),
-                    random.oneOf(targets()),
-                    "move");
-        } else if (choice < 98) {
-            change(name);
-        } else if (leaving.isEmpty()) {
-            leaving = random.oneOf(targets());
-            leavingSinceNanos = run.eventQueue().now();
-            run.note("F is to replace " + leaving);
-            run.join("F");
-        }
+    /** Returns a node to ask: mostly a member, but an operator's list of addresses may be out of date. */
+    NodeId anyNodeBut(NodeId excluded) {
+        List<NodeId> nodes = new ArrayList<>(run.hasFaults() && random.happens(0.1) ? installed() : checker.nodes());
+        nodes.remove(excluded);
+        return nodes.isEmpty() ? NodeId.of(excluded.value().equals("A") ? "B" : "A") : preferRunning(nodes);
     }
 
-    private void create(String name) {
-        TreeSet<String> on = new TreeSet<>();
-        for (long count = random.between(1, 5); count > 0; count--) {
-            on.add(random.oneOf(targets()));
-        }
-        execute("create", name + on, admin -> admin.create(name, LifecycleNode.KIND, on, WAIT), 2);
+    NodeId preferRunning(List<NodeId> nodes) {
+        return prefer(nodes, node -> run.host(node).isListening(), 0.8);
     }
 
-    private void delete(String name) {
-        Runnable done = run.checker().deletes(name);
-        Function<GroupAdmin, CompletableFuture<Boolean>> delete =
-                admin -> admin.delete(name, WAIT).thenApply(isDone -> {
-                    if (isDone) {
-                        done.run();
-                    }
-                    return isDone;
-                });
-        execute("delete", name, delete, 4);
+    private NodeId prefer(List<NodeId> nodes, Predicate<NodeId> isPreferred, double probability) {
+        List<NodeId> preferred = nodes.stream().filter(isPreferred).toList();
+        return random.oneOf(!preferred.isEmpty() && random.happens(probability) ? preferred : nodes);
     }
 
-    private void move(String name, String from, String to, String what) {
-        if (!to.equals(leaving)) {
-            execute(what, name + " " + from + " " + to, admin -> admin.move(name, from, to, WAIT), 1);
-        }
+    /** Returns a member to get rid of, often one that is down or has lost its data. */
+    private NodeId victim() {
+        GroupHistory root = checker.root();
+        return prefer(
+                checker.nodes(), node -> !run.host(node).isAwake() || root.hasLostDisk(node, root.committed), 0.6);
     }
 
-    private void execute(
-            String what, String arguments, Function<GroupAdmin, CompletableFuture<Boolean>> operation, int repeats) {
-        LifecycleNode node = random.oneOf(run.nodes());
-        if (!node.isUp()) {
-            return;
+    private boolean create(String name) {
+        List<NodeId> on = new ArrayList<>(checker.nodes());
+        int size = random.oneOf(List.of(1, 2, 3, 3, 3, 3, 5));
+        while (on.size() > size) {
+            on.remove(random.oneOf(on));
         }
-        String replaced = leaving;
-        run.note(what + " " + arguments + " at " + node.id());
-        var unused = operation.apply(new GroupAdmin(node, name -> false, 1)).whenComplete((isDone, failure) -> {
-            run.note(what + " " + arguments + ": " + (failure == null ? isDone : failure.getMessage()));
-            if (failure == null && isDone) {
-                run.count(what + " done");
-            } else if (repeats > 0 && replaced.equals(leaving) && !run.hasNoFaults()) {
-                run.eventQueue().in(run.pauseNanos(), () -> execute(what, arguments, operation, repeats - 1));
+        return client.create(name, on);
+    }
+
+    private List<NodeId> formerMembers(GroupEntry group) {
+        List<NodeId> former = history(group).copies.stream()
+                .map(GroupCopy::id)
+                .filter(node -> !group.members().has(node.value()))
+                .toList();
+        return former.isEmpty() ? checker.nodes() : former;
+    }
+
+    private boolean move(GroupEntry group, List<NodeId> targets) {
+        NodeId to = prefer(targets, node -> !group.members().has(node.value()), 0.9);
+        return client.move(
+                group.name(),
+                random.oneOf(List.copyOf(group.members().addresses().keySet())),
+                to.value());
+    }
+
+    /** Cancels the open move, or one that it begins itself. */
+    private boolean cancel(GroupEntry group) {
+        if (group.move().isEmpty()) {
+            run.eventQueue().in(0, () -> move(group, checker.nodes()));
+            run.threads()
+                    .await(
+                            () -> catalog()
+                                    .group(group.name())
+                                    .flatMap(GroupEntry::move)
+                                    .isPresent(),
+                            2 * SECOND);
+        }
+        return catalog()
+                .group(group.name())
+                .flatMap(GroupEntry::move)
+                .filter(open -> client.move(group.name(), open.to(), open.from()))
+                .isPresent();
+    }
+
+    private boolean changeMembers(GroupHistory group, List<NodeId> candidates) {
+        NodeId node = random.oneOf(candidates);
+        Optional<Member> member = group.committed.member(node);
+        if (member.isEmpty()) {
+            return client.members(group, "add", node, random.happens(0.8) ? "" : ",\"voter\":false");
+        }
+        if (random.happens(0.3)) {
+            return client.members(group, member.get().kind() == Member.Kind.VOTER ? "demote" : "promote", node, "");
+        }
+        return client.members(group, "remove", node, "")
+                && (random.happens(0.5) || client.members(group, "add", node, ""));
+    }
+
+    /** Adds a node on a machine that is not in use. */
+    private Optional<NodeId> addNode() {
+        return run.hosts().stream()
+                .filter(host -> !host.isInstalled() && !checker.nodes().contains(host.id()))
+                .findFirst()
+                .filter(this::addNode)
+                .map(LifecycleHost::id);
+    }
+
+    /** Starts a node with {@code --join}, and waits until it is a member. */
+    boolean addNode(LifecycleHost host) {
+        host.install(anyNodeBut(host.id()), 0);
+        run.threads().await(() -> checker.root().committed.contains(host.id()), 10 * SECOND);
+        return checker.nodes().contains(host.id());
+    }
+
+    /** Returns the groups that still exist, the catalog last. */
+    List<GroupHistory> liveGroups() {
+        List<GroupHistory> live = new ArrayList<>();
+        catalog().groups().values().forEach(group -> live.add(history(group)));
+        checker.groups().stream()
+                .filter(group -> !group.isRunTime && group != checker.root())
+                .forEach(live::add);
+        live.add(checker.root());
+        return live;
+    }
+
+    /** Removes a node from each group, and then from the catalog; sometimes also if a group has kept it. */
+    private boolean remove(NodeId node) {
+        boolean insists = random.happens(0.3);
+        for (GroupHistory group : liveGroups()) {
+            if (group.committed.contains(node) && !client.members(group, "remove", node, "") && !insists) {
+                return false;
             }
-        });
+        }
+        return !checker.nodes().contains(node);
     }
 
-    /** Changes the members in the group itself, as the command {@code members} does. */
-    private void change(String name) {
-        run.leader(name).ifPresent(leader -> {
-            NodeId id = NodeId.of(random.oneOf(targets()));
-            ConfigurationChange.Step add =
-                    new ConfigurationChange.Add(id, LifecycleNode.address(id.value(), name), random.happens(0.8));
-            Optional<Member> member = leader.status().configuration().member(id);
-            if (member.isEmpty()) {
-                var unused = change(name, add);
-            } else if (random.happens(0.3)) {
-                var unused = change(
-                        name,
-                        member.get().kind() == Member.Kind.VOTER
-                                ? new ConfigurationChange.Demote(id)
-                                : new ConfigurationChange.Promote(id));
-            } else {
-                var unused = change(name, new ConfigurationChange.Remove(id)).thenRun(() -> {
-                    if (random.happens(0.5)) {
-                        run.eventQueue().in(run.pauseNanos(), () -> {
-                            var ignored = change(name, add);
-                        });
-                    }
-                });
+    /** Replaces a node by a new one in all groups, as {@code members replace} does, and retires its machine. */
+    boolean replace(NodeId old) {
+        Optional<NodeId> successor = addNode();
+        if (successor.isEmpty()) {
+            return false;
+        }
+        for (GroupEntry group : catalog().groups().values()) {
+            if (group.members().has(old.value())
+                    && !client.move(group.name(), old.value(), successor.get().value())) {
+                return false;
             }
-        });
+        }
+        boolean isReplaced = client.members(checker.root(), "replace", old, ",\"by\":\"" + successor.get() + "\"");
+        if (isReplaced && remove(old) && mayWipe(run.host(old))) {
+            run.host(old).retire();
+        }
+        return isReplaced;
     }
 
-    private CompletableFuture<?> change(String name, ConfigurationChange.Step step) {
-        Optional<LifecycleReplica> leader = run.leader(name);
-        if (leader.isEmpty() || !isAllowed(name, leader.get(), step)) {
-            return new CompletableFuture<>();
+    private boolean reinstall() {
+        List<NodeId> removed = new ArrayList<>();
+        for (long left = random.between(1, 2); left > 0 && checker.nodes().size() > 1; left--) {
+            NodeId node = victim();
+            if (remove(node) && wipe(run.host(node))) {
+                removed.add(node);
+            }
         }
-        run.note("members of " + name + ": " + step);
-        return leader.get()
-                .call((replica, result) -> replica.change(ConfigurationChange.of(step), result))
-                .thenRun(() -> run.count("direct change"));
+        // A node with --join adds itself.
+        return !removed.isEmpty()
+                && removed.stream()
+                        .allMatch(node ->
+                                run.host(node).contact() != null || client.members(checker.root(), "add", node, ""));
     }
 
-    /** Returns whether the leader's node would allow a change: it adds a member only if its catalog allows that. */
-    private boolean isAllowed(String name, LifecycleReplica leader, ConfigurationChange.Step step) {
-        return name.equals(Catalog.NAME)
-                || !(step instanceof ConfigurationChange.Add)
-                || run.node(leader.status().self().value())
-                        .filter(node -> node.state().mayAdd(name, step.id().value()))
-                        .isPresent();
-    }
-
-    /** Takes the next step of the replacement of a node, and returns whether none is left. */
-    boolean replace() {
-        Optional<LifecycleReplica> catalog = run.leader(Catalog.NAME);
-        if (leaving.isEmpty() || catalog.isEmpty()) {
-            return leaving.isEmpty();
-        }
-        if (!catalog.get().status().configuration().contains(NodeId.of("F"))) {
-            var unused = change(
-                    Catalog.NAME,
-                    new ConfigurationChange.Add(NodeId.of("F"), LifecycleNode.address("F", Catalog.NAME), true));
+    private boolean wipe(LifecycleHost host) {
+        if (!run.hasFaults() || !host.isInstalled() || !mayWipe(host)) {
             return false;
         }
-        if (moveAway() || run.eventQueue().now() < leavingSinceNanos + QUIET_NANOS) {
-            return false;
-        }
-        run.destroy(leaving);
-        if (catalog.get().status().configuration().contains(NodeId.of(leaving))) {
-            var unused = change(Catalog.NAME, new ConfigurationChange.Remove(NodeId.of(leaving)));
-            return false;
-        }
+        run.count(LifecycleSituation.DISK_WIPED, true);
+        host.wipe(random.between(0, random.happens(0.5) ? SECOND : 10 * SECOND));
         return true;
     }
 
-    /** Moves groups away from the node that leaves, and returns whether it still has any. */
-    private boolean moveAway() {
-        boolean hasGroups = false;
-        for (GroupEntry group : run.checker().latest().groups().values()) {
-            Optional<GroupEntry.Move> open = group.move();
-            if (open.filter(move -> move.to().equals(leaving)).isPresent()) {
-                hasGroups = true;
-                move(group.name(), leaving, open.get().from(), "cancel");
-            } else if (group.members().has(leaving)) {
-                hasGroups = true;
-                List<String> free = new ArrayList<>(targets());
-                free.removeAll(group.members().voters());
-                if (free.isEmpty()) {
-                    var unused = change(group.name(), new ConfigurationChange.Remove(NodeId.of(leaving)));
-                } else if (open.isEmpty()) {
-                    move(group.name(), leaving, random.oneOf(free), "move");
-                }
-            }
-        }
-        return hasGroups;
+    /** Mostly keeps a majority of each group, because only a recovery could follow. */
+    private boolean mayWipe(LifecycleHost host) {
+        return (run.hasFaults() && run.settings().isReckless())
+                || liveGroups().stream()
+                        .filter(group -> group == checker.root() || random.happens(0.7))
+                        .noneMatch(group -> group.lacksMajority(node -> !node.equals(host.id())));
     }
 }

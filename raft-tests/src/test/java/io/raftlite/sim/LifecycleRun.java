@@ -1,248 +1,295 @@
 package io.raftlite.sim;
 
-import io.raftlite.Configuration;
-import io.raftlite.Member;
+import static io.raftlite.sim.FaultContext.MILLI;
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
 import io.raftlite.NodeId;
+import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
-import java.time.Duration;
+import io.raftlite.replica.Applied;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * One run of five nodes that create, move and delete groups under writes, crashes and partitions. The catalog, the plans, the
- * operations and the replicas are the production classes. Everything follows from the seed.
+ * One run in which operators create, move and delete groups, and add, remove and wipe nodes, under writes and faults. The nodes are
+ * the shipped classes, so it needs an {@link EngineClassLoader}. Everything follows from the seed.
  */
-public final class LifecycleRun {
-    private static final long MILLI = 1_000_000;
-    private static final long FAULTS_NANOS = 40_000 * MILLI;
-    private static final long RECOVERY_NANOS = 60_000 * MILLI;
+final class LifecycleRun implements SimWorld {
+    private static final long MAX_EVENTS = 3_000_000;
 
-    /** One exception for all timeouts, because creating stack traces would take much of a run's time. */
-    @SuppressWarnings("StaticAssignmentOfThrowable")
-    private static final TimeoutException TIMEOUT = new TimeoutException("no response");
+    private record Event(long nanos, Supplier<String> text) {}
 
+    private final LifecycleSettings settings;
     private final EventQueue eventQueue = new EventQueue();
-    private final Lots random;
-    private final LifecycleChecker checker = new LifecycleChecker();
-    private final LifecycleOperator operator;
-    private final Map<String, LifecycleNode> nodes = new TreeMap<>();
+    private final Map<NodeId, LifecycleHost> hosts = new TreeMap<>();
+    private final SimThreads threads =
+            new SimThreads(eventQueue, () -> hosts.values().forEach(LifecycleHost::abandon));
+    private final SimHttp http = new SimHttp(this);
+    private final LifecycleChecker checker = new LifecycleChecker(this);
     private final Map<String, Long> counts = new TreeMap<>();
-    private final List<String> eventLog = new ArrayList<>();
-    private final LifecycleNode.Numbers codec = new LifecycleNode.Numbers();
-
-    /** The nodes on one side of the partition. */
-    private final Set<String> apart = new TreeSet<>();
-
-    private final long maxPauseNanos;
-    private final double faultRate;
+    private final List<Event> events = new ArrayList<>();
+    private final SimNetwork network;
+    private final SimSockets sockets;
+    private final LifecycleOperator operator;
+    private final LifecycleNemesis nemesis;
+    private final Lots random;
+    private boolean hasFaults = true;
     private long written;
 
     LifecycleRun(long seed) {
-        this.random = new Lots(seed, "lifecycle");
-        this.operator = new LifecycleOperator(this);
-        this.maxPauseNanos = random.oneOf(List.of(5L, 50L, 50L, 400L)) * MILLI;
-        this.faultRate = random.oneOf(List.of(0.03, 0.1, 0.3));
-    }
-
-    /** Returns the guarantee that the run of a seed violates; empty if none. */
-    public static String violation(long seed) {
-        return new LifecycleRun(seed).violation();
-    }
-
-    String violation() {
-        try {
-            run();
-            return "";
-        } catch (RuntimeException violation) {
-            note(List.of(violation.getStackTrace()).toString());
-            return String.valueOf(violation.getMessage());
+        this.settings = LifecycleSettings.of(seed);
+        this.network = new SimNetwork(seed, eventQueue, new Observers());
+        this.sockets = new SimSockets(this, new Lots(seed, "sockets"));
+        this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
+        this.nemesis = new LifecycleNemesis(this, new Lots(seed, "nemesis"));
+        this.random = new Lots(seed, "clients");
+        for (String id : LifecycleSettings.IDS) {
+            hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
     }
 
-    private void run() {
-        List<Member> founders = List.of("A", "B", "C", "D", "E").stream()
-                .map(id -> Member.of(NodeId.of(id), LifecycleNode.address(id, Catalog.NAME), Member.Kind.VOTER))
+    /** Runs the seed, and returns its failure. */
+    Optional<Throwable> run() {
+        SimJvm.reset();
+        network.faults(settings.baseline());
+        eventQueue.limit(MAX_EVENTS);
+        Optional<Throwable> failure = threads.run(() -> {
+            begin();
+            threads.sleep(settings.faultsNanos());
+            endFaults();
+            checkLiveness();
+        });
+        counts.put("runs", 1L);
+        counts.put("events", eventQueue.executed());
+        counts.put("blocked tasks", threads.blocks());
+        counts.put("simulated seconds", eventQueue.now() / SECOND);
+        return failure;
+    }
+
+    private void begin() {
+        for (int number = 0; number < settings.founders() + settings.joiners(); number++) {
+            LifecycleHost host = host(NodeId.of(LifecycleSettings.IDS.get(number)));
+            NodeId contact = number < settings.founders() ? null : NodeId.of(random.oneOf(settings.founderIds()));
+            host.install(contact, random.between(0, random.happens(0.1) ? settings.faultsNanos() / 2 : 2 * SECOND));
+        }
+        for (int i = 0; i < settings.operators(); i++) {
+            eventQueue.in(0, operator::operate);
+        }
+        nemesis.start();
+        tick();
+        useGroups();
+    }
+
+    private void tick() {
+        checker.tick();
+        eventQueue.in(SECOND, this::tick);
+    }
+
+    /** Writes or reads at any copy that runs, also at those of deleted groups. */
+    private void useGroups() {
+        if (!hasFaults) {
+            return;
+        }
+        List<GroupCopy> copies = runningCopies();
+        if (!copies.isEmpty() && random.happens(0.8)) {
+            var unused = write(random.oneOf(copies), random.happens(0.3));
+        } else if (!copies.isEmpty()) {
+            read(random.oneOf(copies));
+        }
+        eventQueue.in(random.between(0, settings.writePauseNanos()), this::useGroups);
+    }
+
+    private List<GroupCopy> runningCopies() {
+        return hosts.values().stream()
+                .flatMap(host -> host.copies().stream())
+                .filter(copy -> copy.runs() && !copy.group.name.equals(Catalog.NAME))
                 .toList();
-        for (Member founder : founders) {
-            String id = founder.id().value();
-            nodes.put(id, new LifecycleNode(this, id, Configuration.ofMembers(founders)));
-        }
-        nodes.values().forEach(LifecycleNode::start);
-        for (int round = 0; !hasNoFaults(); round++) {
-            write();
-            if (random.happens(0.15)) {
-                operator.act();
-            }
-            if (round % 5 == 0) {
-                injectFault();
-            }
-            if (round % 20 == 0) {
-                operator.replace();
-            }
-            runFor(50 * MILLI);
-        }
-        recover();
     }
 
-    private void recover() {
-        note("the faults end");
-        apart.clear();
-        nodes.values().forEach(LifecycleNode::start);
-        String difference = "";
-        // The cluster must agree for several rounds in a row, because an operation may still be in flight.
-        for (int rounds = 0; rounds < 4; rounds = difference.isEmpty() ? rounds + 1 : 0) {
-            SafetyChecker.require(
-                    difference.isEmpty() || eventQueue.now() < FAULTS_NANOS + RECOVERY_NANOS,
-                    "the cluster does not come to rest: " + difference);
-            runFor(1_000 * MILLI);
-            boolean isReplaced = operator.replace();
-            difference = checker.difference(nodes.values());
-            difference = difference.isEmpty() && !isReplaced ? "the replacement of a node does not end" : difference;
+    /** Clients wait for a leader, so its first commands follow its election at once. */
+    void elected(GroupCopy leader) {
+        nemesis.aimAt(leader);
+        if (hasFaults && !leader.group.name.equals(Catalog.NAME) && random.happens(0.7)) {
+            eventQueue.in(0, () -> {
+                if (leader.runs()) {
+                    var unused = write(leader, false);
+                }
+            });
         }
     }
 
-    private void runFor(long nanos) {
-        long until = eventQueue.now() + nanos;
-        while (eventQueue.step(until)) {
-            // Each step runs one event.
-        }
+    /**
+     * Returns a future that completes with whether the write was acknowledged.
+     *
+     * @param isOfProgram whether it is a call of the node's program, which retries, or that of an HTTP request
+     */
+    private CompletableFuture<Boolean> write(GroupCopy copy, boolean isOfProgram) {
+        long number = ++written;
+        RaftNode node = copy.node;
+        BiConsumer<Long, NumberList.Summary> check = checker.writes(copy, number);
+        ByteBuffer command = NumberList.command(number);
+        return call(
+                copy,
+                () -> isOfProgram ? node.submit(command) : node.served().calls().submit(command),
+                applied -> {
+                    note(() -> copy + " acknowledges " + number + " at index " + applied.index());
+                    count(LifecycleSituation.WRITE_DURING_FAULTS, hasFaults);
+                    count(LifecycleSituation.PLAIN_NODE_WRITTEN, settings.isPlain());
+                    count(LifecycleSituation.FIXED_GROUP_WRITTEN, !settings.isPlain() && !copy.group.isRunTime);
+                    check.accept(applied.index(), NumberList.Summary.of(applied.result()));
+                });
     }
 
-    /** Writes to every member that considers itself the leader, also to those of deleted groups. */
-    private void write() {
-        String name = random.oneOf(LifecycleOperator.NAMES);
-        for (LifecycleReplica leader : leaders(name)) {
-            long number = ++written;
-            LongConsumer acknowledge = checker.writes(name, leader.data().file().id(), number);
-            var unused = leader.call((replica, result) ->
-                            replica.submit(codec.commands().encode(new LifecycleNode.Numbers.Add(number)), result))
-                    // Check in an event of its own, because a future would swallow the violation.
-                    .thenAccept(applied -> eventQueue.in(0, () -> {
-                        count("write");
-                        acknowledge.accept(applied.index());
-                    }));
-        }
-    }
-
-    private void injectFault() {
-        LifecycleNode node = random.oneOf(nodes());
-        if (!node.isUp() && random.happens(0.6)) {
-            node.start();
-        } else if (!apart.isEmpty() && random.happens(0.1)) {
-            apart.clear();
-            note("the partition ends");
-        } else if (random.happens(faultRate / 3)) {
-            node.crash();
-        } else if (apart.isEmpty() && random.happens(faultRate)) {
-            apart.addAll(List.of(node.id(), random.oneOf(nodes()).id()));
-            note(apart + " are cut off");
-        }
-    }
-
-    /** Crashes a node with some probability; called after each step of its plan. */
-    void mayCrash(LifecycleNode node) {
-        if (!hasNoFaults() && random.happens(faultRate / 8)) {
-            count("crash after a step");
-            node.crash();
-        }
-    }
-
-    void join(String id) {
-        nodes.put(id, new LifecycleNode(this, id, Configuration.EMPTY));
-        nodes.get(id).start();
-    }
-
-    void destroy(String id) {
-        Optional.ofNullable(nodes.remove(id)).ifPresent(node -> {
-            count("node replaced");
-            node.crash();
+    private void read(GroupCopy copy) {
+        RaftNode node = copy.node;
+        Consumer<NumberList.Summary> check = checker.reads(copy);
+        var unused = call(copy, () -> node.served().calls().read(NumberList.command(0)), applied -> {
+            count(LifecycleSituation.READ, true);
+            check.accept(NumberList.Summary.of(applied.result()));
         });
     }
 
-    boolean hasNoFaults() {
-        return eventQueue.now() >= FAULTS_NANOS;
+    private CompletableFuture<Boolean> call(
+            GroupCopy copy, Supplier<CompletableFuture<Applied>> call, Consumer<Applied> check) {
+        CompletableFuture<Boolean> isDone = new CompletableFuture<>();
+        SimJvm jvm = copy.host.jvm();
+        jvm.enterIn(0, () -> {
+            var unused = call.get().whenComplete((applied, failure) -> {
+                if (failure == null && !jvm.hasEnded()) {
+                    // Check in an event of its own, because a future would swallow the violation.
+                    eventQueue.in(0, () -> check.accept(applied));
+                }
+                isDone.complete(failure == null);
+            });
+        });
+        return isDone;
     }
 
-    boolean isConnected(String from, String to) {
-        return apart.contains(from) == apart.contains(to);
+    private void endFaults() {
+        note(() -> "the faults end");
+        hasFaults = false;
+        network.heal();
+        network.faults(settings.baseline());
+        sockets.heal();
+        hosts.values().forEach(LifecycleHost::endFaults);
     }
 
-    void send(String from, String to, Runnable arrival) {
-        if (isConnected(from, to) && (hasNoFaults() || !random.happens(0.005))) {
-            eventQueue.in(
-                    random.between(MILLI / 10, !hasNoFaults() && random.happens(0.01) ? 500 * MILLI : 2 * MILLI),
-                    arrival);
+    private void checkLiveness() {
+        long calmNanos = eventQueue.now();
+        LifecycleDoctor doctor = new LifecycleDoctor(this);
+        if (doctor.awaitRest()) {
+            count(LifecycleSituation.CLUSTER_AT_REST, true);
+            for (GroupHistory group : operator.liveGroups()) {
+                if (!group.name.equals(Catalog.NAME) && !doctor.isBeyondRepair(group)) {
+                    GroupCopy copy =
+                            group.copyAt(random.oneOf(group.committed.voters())).orElseThrow();
+                    CompletableFuture<Boolean> isDone = write(copy, true);
+                    threads.await(isDone::isDone, 15 * SECOND);
+                    checker.require(isDone.getNow(false), group, "a group at rest takes no write", copy);
+                }
+            }
         }
+        // Copies outside of the cluster must have stopped by now.
+        if (runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
+            threads.sleep(calmNanos + LifecycleChecker.LEARNING_NANOS + 5 * SECOND - eventQueue.now());
+        }
+        for (GroupCopy copy : runningCopies()) {
+            var unused = write(copy, false);
+        }
+        threads.sleep(SECOND);
     }
 
-    <T> CompletableFuture<T> withTimeout(Duration timeout) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        eventQueue.in(timeout.toNanos(), () -> result.completeExceptionally(TIMEOUT));
-        return result;
+    void note(Supplier<String> text) {
+        events.add(new Event(eventQueue.now(), text));
     }
 
-    long pauseNanos() {
-        return random.between(MILLI, maxPauseNanos);
-    }
-
-    List<LifecycleNode> nodes() {
-        return List.copyOf(nodes.values());
-    }
-
-    Optional<LifecycleNode> node(String id) {
-        return Optional.ofNullable(nodes.get(id));
-    }
-
-    Optional<LifecycleReplica> replica(String node, String group) {
-        return node(node).flatMap(found -> found.replica(group));
-    }
-
-    private List<LifecycleReplica> leaders(String group) {
-        return nodes.values().stream()
-                .flatMap(node -> node.replica(group).stream())
-                .filter(replica -> replica.status().isLeader())
+    /** Returns the last events, as lines. */
+    List<String> trace(int count) {
+        return events.subList(Math.max(0, events.size() - count), events.size()).stream()
+                .map(event -> String.format("%10.3f ms  %s", (double) event.nanos / MILLI, event.text.get()))
                 .toList();
-    }
-
-    Optional<LifecycleReplica> leader(String group) {
-        return leaders(group).stream()
-                .max(Comparator.comparingLong(replica -> replica.status().term()));
-    }
-
-    EventQueue eventQueue() {
-        return eventQueue;
-    }
-
-    Lots random() {
-        return random;
-    }
-
-    LifecycleChecker checker() {
-        return checker;
-    }
-
-    void note(String event) {
-        eventLog.add(eventQueue.now() / MILLI + " ms: " + event);
-    }
-
-    List<String> eventLog() {
-        return eventLog;
     }
 
     void count(String what) {
         counts.merge(what, 1L, Long::sum);
     }
 
+    void count(LifecycleSituation situation, boolean isReached) {
+        if (isReached) {
+            count(situation.name());
+        }
+    }
+
+    @Override
+    public void count(EngineSituation situation, boolean isReached) {}
+
     Map<String, Long> counts() {
         return counts;
+    }
+
+    LifecycleSettings settings() {
+        return settings;
+    }
+
+    SimThreads threads() {
+        return threads;
+    }
+
+    SimSockets sockets() {
+        return sockets;
+    }
+
+    SimHttp http() {
+        return http;
+    }
+
+    LifecycleChecker checker() {
+        return checker;
+    }
+
+    LifecycleOperator operator() {
+        return operator;
+    }
+
+    LifecycleNemesis nemesis() {
+        return nemesis;
+    }
+
+    Collection<LifecycleHost> hosts() {
+        return hosts.values();
+    }
+
+    @Override
+    public LifecycleHost host(NodeId id) {
+        return hosts.get(id);
+    }
+
+    @Override
+    public EventQueue eventQueue() {
+        return eventQueue;
+    }
+
+    @Override
+    public SimNetwork network() {
+        return network;
+    }
+
+    @Override
+    public Connections connections() {
+        return settings.connections();
+    }
+
+    @Override
+    public boolean hasFaults() {
+        return hasFaults;
     }
 }

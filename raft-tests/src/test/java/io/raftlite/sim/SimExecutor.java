@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
@@ -46,8 +45,9 @@ public final class SimExecutor extends ScheduledThreadPoolExecutor {
 
     @Override
     public void execute(Runnable task) {
-        requireRunning();
-        SimJvm.current().execute(this, task);
+        if (accepts(task)) {
+            SimJvm.current().execute(this, task);
+        }
     }
 
     @Override
@@ -66,16 +66,18 @@ public final class SimExecutor extends ScheduledThreadPoolExecutor {
     }
 
     private Planned plan(Runnable task, long delayNanos, long periodNanos) {
-        requireRunning();
         Planned planned = new Planned(task, periodNanos);
-        planned.after(delayNanos);
+        if (accepts(task)) {
+            planned.after(delayNanos);
+        }
         return planned;
     }
 
-    private void requireRunning() {
+    private boolean accepts(Runnable task) {
         if (isShutDown) {
-            throw new RejectedExecutionException("the executor is shut down");
+            getRejectedExecutionHandler().rejectedExecution(task, this);
         }
+        return !isShutDown;
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * A simulated machine that hosts groups: one disk, one clock, and one process. Each group sees it as a {@link SimServer} of
  * its own {@link Simulation}. If one of these starts or crashes, all do. Clock and pauses are those of the first one.
  */
-final class SimHost {
+final class SimHost implements SimMachine {
     private static final long MICRO = 1_000;
     private static final Duration ELECTION_TIMEOUT =
             RaftConfig.builder(NodeId.of("A"), "any").build().electionTimeout();
@@ -57,7 +57,8 @@ final class SimHost {
         first = first == null ? server : first;
     }
 
-    NodeId id() {
+    @Override
+    public NodeId id() {
         return id;
     }
 
@@ -74,28 +75,33 @@ final class SimHost {
         return volume;
     }
 
-    SimClock clock() {
+    @Override
+    public SimClock clock() {
         return first.clock();
     }
 
-    long pausedUntilNanos() {
+    @Override
+    public long pausedUntilNanos() {
         return first.pausedUntilNanos();
     }
 
-    /** Returns whether this machine has lost its power, and has not started since. */
-    boolean isOff() {
+    @Override
+    public boolean isOff() {
         return isOff;
     }
 
-    boolean isListening() {
+    @Override
+    public boolean isListening() {
         return links != null;
     }
 
-    SimJvm jvm() {
+    @Override
+    public SimJvm jvm() {
         return jvm;
     }
 
-    SimulatedLinks links() {
+    @Override
+    public SimulatedLinks links() {
         return links;
     }
 
@@ -104,7 +110,8 @@ final class SimHost {
         return Optional.ofNullable(running.get(server));
     }
 
-    void note(Supplier<String> text) {
+    @Override
+    public void note(Supplier<String> text) {
         world.first().recordEvent(first, 20, () -> id + " " + text.get());
     }
 
@@ -157,8 +164,7 @@ final class SimHost {
             if (!own.hasEnded()) {
                 links = new SimulatedLinks(
                         id.value(), ELECTION_TIMEOUT, world.sockets().of(this, own));
-                host = new SimulatedHost(
-                        disk, links.links(), clock(), new SimExecutor(1, task -> new Thread(task, "raft-loop")));
+                host = new SimulatedHost(disk, links.links());
             }
         });
         for (SimServer server : hostedGroups.keySet()) {
@@ -250,7 +256,8 @@ final class SimHost {
         isDiskStalled = isStalled;
     }
 
-    boolean isDiskStalled() {
+    @Override
+    public boolean isDiskStalled() {
         return isDiskStalled;
     }
 
@@ -259,14 +266,14 @@ final class SimHost {
         slowDiskNanos = nanos;
     }
 
-    /** Returns how long the next task of the disk takes. */
-    long diskNanos() {
+    @Override
+    public long diskNanos() {
         Faults faults = world.first().faults();
         return random.between(faults.minFlush().toNanos(), faults.maxFlush().toNanos() + slowDiskNanos);
     }
 
-    /** Returns how long the next task waits for its thread. */
-    long threadNanos() {
+    @Override
+    public long threadNanos() {
         return random.between(MICRO, world.settings().maxThreadNanos());
     }
 

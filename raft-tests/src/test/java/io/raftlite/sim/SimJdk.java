@@ -1,19 +1,22 @@
 package io.raftlite.sim;
 
-import java.io.IOException;
-import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import okhttp3.Call;
 import okhttp3.Callback;
-import okhttp3.Response;
 import org.slf4j.Logger;
 import org.slf4j.Marker;
 import org.slf4j.event.Level;
@@ -37,6 +40,19 @@ public final class SimJdk {
 
     public static long currentTimeMillis() {
         return SimJvm.currentTimeMillis();
+    }
+
+    public static Instant now() {
+        return Instant.ofEpochMilli(currentTimeMillis());
+    }
+
+    public static UUID randomUUID() {
+        return new UUID(
+                SimJvm.current().random().next(), SimJvm.current().random().next());
+    }
+
+    public static long nextLong(ThreadLocalRandom random) {
+        return SimJvm.current().random().next();
     }
 
     public static int availableProcessors(Runtime runtime) {
@@ -70,11 +86,88 @@ public final class SimJdk {
         return future.join();
     }
 
-    public static boolean await(CountDownLatch latch, long timeout, TimeUnit unit) {
-        if (latch.getCount() > 0) {
-            SimJvm.current().sleep(unit.toNanos(timeout));
-        }
+    public static <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
+        awaitInterruptibly(future::isDone, SimJvm.FOREVER);
+        return future.get();
+    }
+
+    public static <T> T get(CompletableFuture<T> future, long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return get((Future<T>) future, timeout, unit);
+    }
+
+    public static <T> T get(Future<T> future, long timeout, TimeUnit unit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        awaitInterruptibly(future::isDone, unit.toNanos(timeout));
+        return future.get(0, unit);
+    }
+
+    public static void await(CountDownLatch latch) throws InterruptedException {
+        awaitInterruptibly(() -> latch.getCount() == 0, SimJvm.FOREVER);
+    }
+
+    public static boolean await(CountDownLatch latch, long timeout, TimeUnit unit) throws InterruptedException {
+        awaitInterruptibly(() -> latch.getCount() == 0, unit.toNanos(timeout));
         return latch.getCount() == 0;
+    }
+
+    public static void sleep(TimeUnit unit, long time) throws InterruptedException {
+        awaitInterruptibly(() -> false, unit.toNanos(time));
+    }
+
+    private static void awaitInterruptibly(BooleanSupplier isDone, long timeoutNanos) throws InterruptedException {
+        if (isDone.getAsBoolean()) {
+            return;
+        }
+        Thread thread = Thread.currentThread();
+        SimJvm.current().await(() -> isDone.getAsBoolean() || isInterrupted(thread), timeoutNanos);
+        if (interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
+    public static void enterMonitor(Object monitor) {
+        SimThreads.enter(monitor);
+    }
+
+    public static void exitMonitor() {
+        SimThreads.exit();
+    }
+
+    /** Returns after any notification in the process, as a spurious wakeup may. */
+    public static void timedWait(TimeUnit unit, Object monitor, long time) throws InterruptedException {
+        SimJvm jvm = SimJvm.current();
+        Thread thread = Thread.currentThread();
+        long before = jvm.notifications();
+        SimThreads.releasing(
+                monitor,
+                () -> jvm.await(() -> jvm.notifications() != before || isInterrupted(thread), unit.toNanos(time)));
+        if (interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
+    public static void notifyAll(Object monitor) {
+        SimJvm.current().countNotification();
+    }
+
+    /** The ids of the carriers depend on earlier runs, and mean nothing to a simulated process. */
+    public static long getId(Thread thread) {
+        return 0;
+    }
+
+    public static void interrupt(Thread thread) {
+        SimThreads.interrupt(thread, true);
+    }
+
+    public static boolean isInterrupted(Thread thread) {
+        return SimThreads.isInterrupted(thread);
+    }
+
+    public static boolean interrupted() {
+        boolean wasSet = isInterrupted(Thread.currentThread());
+        SimThreads.interrupt(Thread.currentThread(), false);
+        return wasSet;
     }
 
     public static void start(Thread thread) {
@@ -87,14 +180,6 @@ public final class SimJdk {
      */
     public static ByteBuffer allocateDirect(int capacity) {
         return ByteBuffer.allocate(capacity);
-    }
-
-    /**
-     * Fails an HTTP request without opening a socket, as if its node were down; only the links between nodes are
-     * simulated.
-     */
-    public static Response execute(Call request) throws IOException {
-        throw new ConnectException("the simulation has no HTTP");
     }
 
     public static void enqueue(Call request, Callback callback) {
@@ -128,7 +213,9 @@ public final class SimJdk {
     /** Replaces {@code Object} as a superclass, so that the order in a hash table is the same in each run of a seed. */
     public static class DeterministicHashObject {
         private static int created;
-        private final int number = created++;
+
+        /** Assigned on first use, because the first run of a class loader also creates static objects. */
+        private int number;
 
         static void restart() {
             created = 0;
@@ -136,6 +223,9 @@ public final class SimJdk {
 
         @Override
         public int hashCode() {
+            if (number == 0) {
+                number = ++created;
+            }
             return number;
         }
 

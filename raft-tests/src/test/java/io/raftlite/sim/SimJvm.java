@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 
 /**
  * One process of a simulated node. Each task of its threads is an event of the event queue, after a random delay, and
- * runs to its end. So a run has one real thread.
+ * runs to its end.
  *
- * <p>A task that must wait runs other events meanwhile, on top of its own stack. It resumes after these have returned,
- * which may be later than it has asked for, as on a busy machine.
+ * <p>With {@link SimThreads}, a task that must wait blocks. Without them it runs other events meanwhile, on top of its own stack,
+ * and resumes after these have returned. That may be later than it has asked for, as on a busy machine.
  *
  * <p>A process may end in the middle of a task. That task runs on, but reaches neither disk nor network nor checker.
  *
@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("StaticAssignmentOfThrowable") // The failure is that of the current run.
 final class SimJvm {
+    static final long FOREVER = Long.MAX_VALUE;
+
     private static final long MAX_AWAITED_TASKS = 10_000;
     private static final Pattern DISK_THREADS = Pattern.compile("raft-(disk|settle|snapshot|reserve)");
 
@@ -50,16 +52,17 @@ final class SimJvm {
     }
 
     private final long pid = ++processes;
-    private final SimHost host;
+    private final SimMachine host;
     private final EventQueue eventQueue;
     private final MemoryVolume volume;
     private final Lots random;
     private final Map<SimExecutor, Pool> pools = new LinkedHashMap<>();
     private Pool runningPool;
     private int waits;
+    private long notifications;
     private boolean hasEnded;
 
-    SimJvm(SimHost host, EventQueue eventQueue, MemoryVolume volume, Lots random) {
+    SimJvm(SimMachine host, EventQueue eventQueue, MemoryVolume volume, Lots random) {
         this.host = host;
         this.eventQueue = eventQueue;
         this.volume = volume;
@@ -101,6 +104,18 @@ final class SimJvm {
         return pid;
     }
 
+    SimMachine host() {
+        return host;
+    }
+
+    long notifications() {
+        return notifications;
+    }
+
+    void countNotification() {
+        notifications++;
+    }
+
     MemoryVolume volume() {
         return volume;
     }
@@ -135,6 +150,9 @@ final class SimJvm {
         }
         if (failure != null) {
             throw failure;
+        }
+        if (caller == null && !hasEnded) {
+            host.afterEvent();
         }
     }
 
@@ -218,8 +236,54 @@ final class SimJvm {
         return waits == 0 && runningPool != null && runningPool.isCheckpoint;
     }
 
-    /** Waits for the work of the disk's threads, by running it at once. */
     void await(BooleanSupplier isDone) {
+        await(isDone, FOREVER);
+    }
+
+    /** Blocks the current task for a simulated time. */
+    void sleep(long nanos) {
+        await(() -> false, nanos);
+    }
+
+    /** Blocks the current task until a condition holds, or the timeout has passed on the clock of this machine. */
+    void await(BooleanSupplier isDone, long timeoutNanos) {
+        SimThreads threads = SimThreads.current();
+        if (threads != null) {
+            block(threads, isDone, timeoutNanos);
+        } else if (timeoutNanos == FOREVER) {
+            runDiskTasks(isDone);
+        } else {
+            runEvents(timeoutNanos);
+        }
+    }
+
+    private void block(SimThreads threads, BooleanSupplier isDone, long timeoutNanos) {
+        requireAlive();
+        long endNanos = timeoutNanos == FOREVER ? FOREVER : host.clock().simulatedTimeOf(nanoTime() + timeoutNanos);
+        if (endNanos != FOREVER) {
+            eventQueue.at(endNanos, () -> {});
+        }
+        Pool blocked = runningPool;
+        runningPool = null;
+        current = null;
+        threads.block(
+                () -> hasEnded || eventQueue.now() >= endNanos || isDone.getAsBoolean(),
+                resume -> eventQueue.in(host.threadNanos(), () -> afterPause(resume)));
+        current = this;
+        runningPool = blocked;
+        requireAlive();
+    }
+
+    private void afterPause(Runnable resume) {
+        if (!hasEnded && host.pausedUntilNanos() > eventQueue.now()) {
+            eventQueue.at(host.pausedUntilNanos(), () -> afterPause(resume));
+        } else {
+            resume.run();
+        }
+    }
+
+    /** Waits for the work of the disk's threads, by running it at once. */
+    private void runDiskTasks(BooleanSupplier isDone) {
         waits++;
         try {
             for (long tasks = 0; !isDone.getAsBoolean(); tasks++) {
@@ -238,8 +302,8 @@ final class SimJvm {
         }
     }
 
-    /** Blocks the current task for a simulated time, and runs other events meanwhile. */
-    void sleep(long nanos) {
+    /** Waits for a simulated time, by running other events meanwhile. */
+    private void runEvents(long nanos) {
         requireAlive();
         long endNanos = eventQueue.now() + nanos;
         Pool sleeper = runningPool;
@@ -270,7 +334,8 @@ final class SimJvm {
             return;
         }
         host.note(() -> "logs: " + line.get() + (cause == null ? "" : " " + cause));
-        if (cause != null && !(cause instanceof IOException) && !(cause.getCause() instanceof IOException)) {
+        boolean isOfIo = cause == null || cause instanceof IOException || cause.getCause() instanceof IOException;
+        if (!isOfIo && !host.explains(line.get(), cause)) {
             fail(new SimulationException("a node logs a bug: " + line.get() + " " + cause, cause));
         }
     }

@@ -18,8 +18,8 @@ final class SimSocket implements SimulatedLinks.Socket {
 
     private record Segment(ByteBuffer bytes, long arrivalNanos) {}
 
-    private final EngineCluster world;
-    private final SimHost host;
+    private final SimWorld world;
+    private final SimMachine host;
     private final SimJvm jvm;
     private final Lots random;
     private final ArrayDeque<Segment> sent = new ArrayDeque<>();
@@ -38,14 +38,14 @@ final class SimSocket implements SimulatedLinks.Socket {
     /** Whether the machine has forgotten the connection, so that it responds to bytes with a reset. */
     private boolean isForgotten;
 
-    SimSocket(EngineCluster world, SimHost host, SimJvm jvm, Lots random) {
+    SimSocket(SimWorld world, SimMachine host, SimJvm jvm, Lots random) {
         this.world = world;
         this.host = host;
         this.jvm = jvm;
         this.random = random;
     }
 
-    SimHost host() {
+    SimMachine host() {
         return host;
     }
 
@@ -76,13 +76,13 @@ final class SimSocket implements SimulatedLinks.Socket {
         if (isClosed || !bytes.hasRemaining()) {
             return;
         }
-        if (world.hasFaults() && random.happens(world.settings().resets())) {
+        if (world.hasFaults() && random.happens(world.connections().resets())) {
             resetAfter(random.between(0, bytes.remaining()), random.happens(0.3));
         }
         unreadBytes += bytes.remaining();
         awaitsCapacity |= capacity() == 0;
         while (bytes.hasRemaining()) {
-            int count = random.happens(world.settings().splits())
+            int count = random.happens(world.connections().splits())
                     ? (int) random.between(1, bytes.remaining())
                     : bytes.remaining();
             byte[] fragment = new byte[count];
@@ -93,7 +93,7 @@ final class SimSocket implements SimulatedLinks.Socket {
 
     private void send(ByteBuffer bytes) {
         long delayNanos =
-                world.first().network().streamDelay(host.id(), peer.host.id(), bytes.remaining(), RETRANSMISSION_NANOS);
+                world.network().streamDelay(host.id(), peer.host.id(), bytes.remaining(), RETRANSMISSION_NANOS);
         sent.add(new Segment(bytes, world.eventQueue().now() + delayNanos));
         if (sent.size() == 1) {
             world.eventQueue().in(delayNanos, this::deliver);
@@ -104,8 +104,11 @@ final class SimSocket implements SimulatedLinks.Socket {
         if (sent.isEmpty()) {
             return;
         }
-        if (world.first().network().isCut(host.id(), peer.host.id()) || peer.host.isOff()) {
-            world.eventQueue().in(random.between(FaultContext.MILLI, RETRANSMISSION_NANOS), this::deliver);
+        if (world.network().isCut(host.id(), peer.host.id()) || peer.host.isOff()) {
+            // TCP backs off.
+            long maxNanos =
+                    Math.max(RETRANSMISSION_NANOS, (world.eventQueue().now() - sent.element().arrivalNanos) / 16);
+            world.eventQueue().in(random.between(FaultContext.MILLI, maxNanos), this::deliver);
             return;
         }
         if (peer.isForgotten) {
@@ -160,7 +163,7 @@ final class SimSocket implements SimulatedLinks.Socket {
         // A write to a connection that has ended fails at once.
         return isClosed || isForgotten
                 ? Integer.MAX_VALUE
-                : Math.max(0, world.settings().socketBytes() - unreadBytes);
+                : Math.max(0, world.connections().socketBytes() - unreadBytes);
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** The connections of a run, and the firewalls that refuse new ones depending on who opens them. */
 final class SimSockets {
@@ -23,26 +24,48 @@ final class SimSockets {
     /** A connection, represented by the socket of the node that opened it. */
     private record Connection(Direction direction, SimSocket socket) {}
 
-    private final EngineCluster world;
+    private final SimWorld world;
     private final Lots random;
     private final List<Connection> connections = new ArrayList<>();
     private final Map<Direction, End> firewalls = new HashMap<>();
 
-    SimSockets(EngineCluster world, Lots random) {
+    SimSockets(SimWorld world, Lots random) {
         this.world = world;
         this.random = random;
     }
 
     static URI address(NodeId node, String group) {
-        return URI.create("http://" + node.value().toLowerCase(Locale.ROOT) + DOMAIN + ":1/groups/" + group);
+        return URI.create(address(node) + "/groups/" + group);
+    }
+
+    static URI address(NodeId node) {
+        return URI.create("http://" + node.value().toLowerCase(Locale.ROOT) + DOMAIN + ":1");
+    }
+
+    /** Returns the node with a host name. */
+    static NodeId node(String host) {
+        return NodeId.of(host.replace(DOMAIN, "").toUpperCase(Locale.ROOT));
+    }
+
+    /** Returns why a new connection would fail now; empty if it would be accepted. */
+    Optional<End> failure(NodeId opener, NodeId acceptor) {
+        End firewall = firewalls.get(new Direction(opener, acceptor));
+        SimMachine host = world.host(acceptor);
+        if (firewall == End.TIMEOUT
+                || host.isOff()
+                || world.network().isCut(opener, acceptor)
+                || world.network().isCut(acceptor, opener)) {
+            return Optional.of(End.TIMEOUT);
+        }
+        return firewall != null || !host.isListening() ? Optional.of(End.REFUSED) : Optional.empty();
     }
 
     /** Returns the network of one process. */
-    SimulatedLinks.Sockets of(SimHost host, SimJvm jvm) {
+    SimulatedLinks.Sockets of(SimMachine host, SimJvm jvm) {
         return new SimulatedLinks.Sockets() {
             @Override
             public SimulatedLinks.Socket connect(String name, String path, SimulatedLinks.Events events) {
-                NodeId acceptor = NodeId.of(name.replace(DOMAIN, "").toUpperCase(Locale.ROOT));
+                NodeId acceptor = node(name);
                 SimSocket socket = new SimSocket(world, host, jvm, random);
                 socket.listen(events);
                 if (!jvm.hasEnded()) {
@@ -66,28 +89,20 @@ final class SimSockets {
         connections.add(connection);
         SimSocket socket = connection.socket;
         Direction direction = connection.direction;
-        SimHost acceptor = world.host(direction.acceptor);
-        SimNetwork network = world.first().network();
-        End firewall = firewalls.get(direction);
-        world.count(EngineSituation.CONNECTION_REFUSED_BY_OPENER, firewall != null);
-        long tripNanos = 2 * network.streamDelay(direction.opener, direction.acceptor, 0, 0);
-        if (firewall == End.TIMEOUT
-                || acceptor.isOff()
-                || network.isCut(direction.opener, direction.acceptor)
-                || network.isCut(direction.acceptor, direction.opener)) {
-            world.eventQueue().in(CONNECT_TIMEOUT_NANOS, () -> socket.end(End.TIMEOUT));
-        } else if (firewall != null || !acceptor.isListening()) {
-            world.eventQueue().in(tripNanos, () -> socket.end(End.REFUSED));
-        } else {
-            upgrade(socket, acceptor, path, tripNanos, events);
-        }
+        world.count(EngineSituation.CONNECTION_REFUSED_BY_OPENER, firewalls.containsKey(direction));
+        long tripNanos = 2 * world.network().streamDelay(direction.opener, direction.acceptor, 0, 0);
+        failure(direction.opener, direction.acceptor)
+                .ifPresentOrElse(
+                        end -> world.eventQueue()
+                                .in(end == End.TIMEOUT ? CONNECT_TIMEOUT_NANOS : tripNanos, () -> socket.end(end)),
+                        () -> upgrade(socket, world.host(direction.acceptor), path, tripNanos, events));
     }
 
     /**
      * Simulates the HTTP upgrade: the kernel accepts the connection at once, but the response needs a running process.
      */
     private void upgrade(
-            SimSocket socket, SimHost acceptor, String path, long tripNanos, SimulatedLinks.Events events) {
+            SimSocket socket, SimMachine acceptor, String path, long tripNanos, SimulatedLinks.Events events) {
         SimJvm jvm = acceptor.jvm();
         jvm.enterIn(tripNanos, () -> {
             if (!socket.isClosed()) {
@@ -138,6 +153,10 @@ final class SimSockets {
      */
     void block(NodeId opener, NodeId acceptor, boolean isSilent) {
         firewalls.put(new Direction(opener, acceptor), isSilent ? End.TIMEOUT : End.REFUSED);
+    }
+
+    void unblock(NodeId opener, NodeId acceptor) {
+        firewalls.remove(new Direction(opener, acceptor));
     }
 
     /** Removes all firewalls, and cancels the planned resets. */

@@ -12,6 +12,7 @@ import java.nio.channels.WritableByteChannel;
 /** An open file of a {@link MemoryVolume}, with the operations that a node uses. */
 final class MemoryChannel extends FileChannel {
     private final Disk.File file;
+    private long cursor;
 
     MemoryChannel(Disk.File file) {
         this.file = file;
@@ -79,8 +80,10 @@ final class MemoryChannel extends FileChannel {
     protected void implCloseChannel() {}
 
     @Override
-    public int read(ByteBuffer into) {
-        throw unsupported();
+    public int read(ByteBuffer into) throws IOException {
+        int count = read(into, cursor);
+        cursor += Math.max(0, count);
+        return count;
     }
 
     @Override
@@ -89,8 +92,10 @@ final class MemoryChannel extends FileChannel {
     }
 
     @Override
-    public int write(ByteBuffer from) {
-        throw unsupported();
+    public int write(ByteBuffer from) throws IOException {
+        int count = write(from, cursor);
+        cursor += count;
+        return count;
     }
 
     @Override
@@ -100,12 +105,13 @@ final class MemoryChannel extends FileChannel {
 
     @Override
     public long position() {
-        throw unsupported();
+        return cursor;
     }
 
     @Override
     public FileChannel position(long position) {
-        throw unsupported();
+        cursor = position;
+        return this;
     }
 
     @Override

@@ -28,6 +28,9 @@ final class MemoryDisk implements Disk {
         private byte[] synced;
         private final BitSet dirty = new BitSet();
 
+        /** Null for a file. */
+        private MemoryDisk subdirectory;
+
         private Content(int sizeBytes) {
             written = new byte[sizeBytes];
             synced = new byte[sizeBytes];
@@ -166,6 +169,30 @@ final class MemoryDisk implements Disk {
     @Override
     public File create(String name) {
         return put(name, new Content(0));
+    }
+
+    void createDirectory(String name) {
+        Content content = new Content(0);
+        content.subdirectory = new MemoryDisk();
+        put(name, content);
+    }
+
+    boolean has(String name) {
+        return names.containsKey(name);
+    }
+
+    /** Returns the directory with this name; null if there is none. */
+    MemoryDisk subdirectory(String name) {
+        Content content = names.get(name);
+        return content == null ? null : content.subdirectory;
+    }
+
+    /** Moves a name to another directory. Both become durable at once, so that a crash finds it in exactly one of them. */
+    void move(String name, MemoryDisk to, String newName) throws IOException {
+        to.names.put(newName, content(name));
+        names.remove(name);
+        to.fsyncDirectory();
+        fsyncDirectory();
     }
 
     private File put(String name, Content content) {

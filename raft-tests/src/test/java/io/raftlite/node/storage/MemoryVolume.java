@@ -3,13 +3,16 @@ package io.raftlite.node.storage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -23,10 +26,14 @@ public final class MemoryVolume {
     public record Sizes(long sharedSegmentBytes, long segmentBytes, long checkpointBytes, Duration pause) {}
 
     private static final Path ROOT = Path.of("/");
-    private static final Path DATA = ROOT.resolve("data");
+    public static final Path DATA = ROOT.resolve("data");
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final TreeMap<Path, MemoryDisk> directories = new TreeMap<>();
+    private final MemoryDisk root = new MemoryDisk();
+
+    /** The directories that were looked up since one has last moved or vanished. */
+    private final Map<Path, MemoryDisk> found = new HashMap<>();
+
     private final Random random;
     private final Consumer<Path> syncing;
     private Runnable crash = () -> {};
@@ -42,6 +49,7 @@ public final class MemoryVolume {
     private double shortages;
     private boolean lacksDescriptors;
     private boolean wasShort;
+    private boolean wasEverFull;
     private boolean hasFailed;
     private boolean hasFailedSync;
 
@@ -49,7 +57,6 @@ public final class MemoryVolume {
     public MemoryVolume(long seed, Consumer<Path> syncing) {
         this.random = new Random(seed);
         this.syncing = syncing;
-        directories.put(ROOT, new MemoryDisk());
     }
 
     /** Opens the production directory of a node's groups; its file operations must be redirected to a volume. */
@@ -63,6 +70,11 @@ public final class MemoryVolume {
                         sizes.segmentBytes,
                         sizes.checkpointBytes,
                         sizes.pause));
+    }
+
+    /** Opens the production directory of a node without groups. */
+    public static DataDirectory openPlain(Birth birth, String node, Sizes sizes) throws StorageException {
+        return DataDirectory.open(DATA, birth, node, sizes.segmentBytes, sizes.segmentBytes, null);
     }
 
     /** Returns whether a file belongs to a group, and not to the shared log. */
@@ -127,6 +139,11 @@ public final class MemoryVolume {
         return wasShort;
     }
 
+    /** Returns whether any process has lacked space. */
+    public boolean wasEverFull() {
+        return wasEverFull;
+    }
+
     /** Returns whether a write or an fsync of the current process has failed. */
     public boolean hasFailed() {
         return hasFailed;
@@ -148,33 +165,34 @@ public final class MemoryVolume {
 
     /** Loses or tears what was not durable, in all directories. */
     public void losePower() {
-        directories.values().forEach(directory -> directory.crash(random));
-        // A parent comes before its children.
-        for (Path directory : List.copyOf(directories.keySet())) {
-            if (!exists(directory)) {
-                directories.remove(directory);
+        losePower(root);
+        found.clear();
+    }
+
+    private void losePower(MemoryDisk directory) {
+        directory.crash(random);
+        for (String name : directory.list()) {
+            MemoryDisk below = directory.subdirectory(name);
+            if (below != null) {
+                losePower(below);
             }
         }
     }
 
     public boolean exists(Path path) {
-        if (path.equals(ROOT)) {
-            return true;
-        }
-        MemoryDisk parent = directories.get(path.getParent());
-        return parent != null && parent.list().contains(name(path));
+        MemoryDisk parent = path.equals(ROOT) ? null : find(path.getParent());
+        return path.equals(ROOT) || (parent != null && parent.has(name(path)));
     }
 
     public boolean isDirectory(Path path) {
-        return directories.containsKey(path);
+        return find(path) != null;
     }
 
     public void createDirectories(Path directory) throws IOException {
         if (!isDirectory(directory)) {
             createDirectories(directory.getParent());
             change();
-            directory(directory.getParent()).create(name(directory));
-            directories.put(directory, new MemoryDisk());
+            directory(directory.getParent()).createDirectory(name(directory));
         }
     }
 
@@ -183,18 +201,49 @@ public final class MemoryVolume {
         return directory(directory).list();
     }
 
+    /** Returns a path and all paths below it, parents first. No fault applies. */
+    public List<Path> tree(Path path) {
+        List<Path> all = new ArrayList<>(List.of(path));
+        if (isDirectory(path)) {
+            find(path).list().forEach(name -> all.addAll(tree(path.resolve(name))));
+        }
+        return all;
+    }
+
+    /** Returns the content of a file. No fault applies. */
+    public byte[] bytes(Path file) throws NoSuchFileException {
+        if (!exists(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        return directory(file.getParent()).bytes(name(file));
+    }
+
     public void move(Path from, Path to) throws IOException {
+        requireEmpty(to);
         change();
-        directory(from.getParent()).rename(name(from), name(to));
+        found.clear();
+        if (from.getParent().equals(to.getParent())) {
+            directory(from.getParent()).rename(name(from), name(to));
+        } else {
+            directory(from.getParent()).move(name(from), directory(to.getParent()), name(to));
+        }
     }
 
     public boolean delete(Path file) throws IOException {
         if (!exists(file)) {
             return false;
         }
+        requireEmpty(file);
         change();
+        found.remove(file);
         directory(file.getParent()).delete(name(file));
         return true;
+    }
+
+    private void requireEmpty(Path path) throws DirectoryNotEmptyException {
+        if (isDirectory(path) && !find(path).list().isEmpty()) {
+            throw new DirectoryNotEmptyException(path.toString());
+        }
     }
 
     /** Opens a file or a directory. */
@@ -216,9 +265,21 @@ public final class MemoryVolume {
     }
 
     private MemoryDisk directory(Path path) throws NoSuchFileException {
-        MemoryDisk directory = directories.get(path);
+        MemoryDisk directory = find(path);
         if (directory == null) {
             throw new NoSuchFileException(path.toString());
+        }
+        return directory;
+    }
+
+    private MemoryDisk find(Path path) {
+        MemoryDisk directory = path.equals(ROOT) ? root : found.get(path);
+        if (directory == null) {
+            MemoryDisk parent = find(path.getParent());
+            directory = parent == null ? null : parent.subdirectory(name(path));
+            if (directory != null) {
+                found.put(path, directory);
+            }
         }
         return directory;
     }
@@ -249,6 +310,7 @@ public final class MemoryVolume {
     private void takeSpace() throws IOException {
         if (changesToShortage-- == 0 || changesToFull == 0 || random.nextDouble() < shortages) {
             wasShort = true;
+            wasEverFull = true;
             throw new IOException("No space left on device");
         }
         changesToFull--;

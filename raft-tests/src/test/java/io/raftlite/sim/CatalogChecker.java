@@ -1,0 +1,159 @@
+package io.raftlite.sim;
+
+import io.raftlite.NodeId;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks that the catalog of a {@link LifecycleRun} changes only the groups that the operators mean. */
+final class CatalogChecker {
+    /** One request to create, move or delete a group, from the moment when a node begins to execute it. */
+    static final class Attempt {
+        private final String method;
+        private final String name;
+        private final LifecycleClient.Target target;
+
+        /**
+         * Whether its target was still current when it began. The commands that create and move a group cannot name a target, so
+         * only a later request must be refused.
+         */
+        private boolean isTimely;
+
+        private Attempt(String method, String name, LifecycleClient.Target target) {
+            this.method = method;
+            this.name = name;
+            this.target = target;
+        }
+    }
+
+    /** One log of the catalog. */
+    private static final class Log {
+        private Catalog.State latest = new Catalog(() -> {}).state();
+        private final Map<Long, Catalog.State> states = new HashMap<>();
+
+        /** For each name, the index by which its last group was deleted. */
+        private final Map<String, Long> deleteIndexes = new HashMap<>();
+    }
+
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final Map<Long, Log> logs = new HashMap<>();
+
+    /** The attempts that may still have an effect. */
+    private final List<Attempt> attempts = new ArrayList<>();
+
+    CatalogChecker(LifecycleRun run, LifecycleChecker checker) {
+        this.run = run;
+        this.checker = checker;
+    }
+
+    private Log log(long id) {
+        return logs.computeIfAbsent(id, none -> new Log());
+    }
+
+    /** Returns the newest state that any node has applied in the first log. */
+    Catalog.State latest() {
+        return log(checker.root() == null ? 0 : checker.root().firstLog()).latest;
+    }
+
+    boolean isLatest(LifecycleHost host) {
+        Catalog.State own = host.program() == null ? null : host.program().catalog();
+        return own != null && own.index() == latest().index();
+    }
+
+    /** Records that a node begins to execute a request. */
+    Attempt executes(LifecycleHost host, String method, String name, LifecycleClient.Target target) {
+        GroupCopy catalog = host.copy(Catalog.NAME);
+        Log log = log(catalog == null || catalog.logId == 0 ? checker.root().firstLog() : catalog.logId);
+        Optional<String> id = log.latest.group(name).map(GroupEntry::id);
+        Attempt attempt = new Attempt(method, name, target);
+        attempt.isTimely = target == null
+                || (method.equals("PUT")
+                        ? id.isPresent() || log.deleteIndexes.getOrDefault(name, 0L) <= target.index()
+                        : id.equals(Optional.of(target.id())));
+        run.count(
+                LifecycleSituation.DELETE_EXECUTED_AT_A_LATER_GROUP,
+                method.equals("DELETE") && id.isPresent() && !attempt.isTimely);
+        attempts.add(attempt);
+        return attempt;
+    }
+
+    /** Records that an attempt can have no more effect. */
+    void ended(Attempt attempt) {
+        attempts.remove(attempt);
+    }
+
+    /** Checks a state that a node has applied. */
+    void applied(GroupCopy copy, Catalog.State state) {
+        Log log = log(copy.logId);
+        Catalog.State known = log.states.putIfAbsent(state.index(), state);
+        checker.require(
+                known == null || known.equals(state),
+                copy.group,
+                "members of one log have different data",
+                copy + " at index " + state.index());
+        if (state.index() <= log.latest.index()) {
+            return;
+        }
+        Catalog.State before = log.latest;
+        log.latest = state;
+        checker.require(
+                !checker.mustHalt(copy), copy.group, "a founder serves alone after a member has called it wiped", copy);
+        for (GroupEntry old : before.groups().values()) {
+            if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {
+                log.deleteIndexes.put(old.name(), before.index() + 1);
+                deleted(checker.runTimeGroup(old.name(), old.id()));
+            }
+        }
+        for (GroupEntry entry : state.groups().values()) {
+            GroupHistory group = checker.runTimeGroup(entry.name(), entry.id());
+            Optional<GroupEntry> old =
+                    before.group(entry.name()).filter(same -> same.id().equals(entry.id()));
+            if (old.isEmpty()) {
+                run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
+                created(group, entry);
+            } else if (entry.move().isPresent()
+                    && !entry.move().equals(old.get().move())) {
+                run.note(
+                        () -> "the catalog moves " + group + ": " + entry.move().get());
+                checker.require(isWanted("POST", group), group, "a late move hits a later group", group);
+            }
+            group.isFounded |= entry.isFounded();
+        }
+    }
+
+    private void deleted(GroupHistory group) {
+        run.note(() -> "the catalog deletes " + group);
+        run.count(LifecycleSituation.GROUP_DELETED, true);
+        group.isDeleted = true;
+        group.deletedNanos = run.eventQueue().now();
+        boolean isMeant = attempts.stream()
+                .filter(attempt -> attempt.method.equals("DELETE") && attempt.name.equals(group.name))
+                .anyMatch(
+                        attempt -> attempt.target == null || attempt.target.id().equals(group.id));
+        checker.require(isMeant, group, "a delete hits another group than its target", group);
+    }
+
+    private void created(GroupHistory group, GroupEntry entry) {
+        run.note(
+                () -> "the catalog creates " + group + " on " + entry.founders().keySet());
+        run.count(LifecycleSituation.GROUP_CREATED, true);
+        checker.require(!group.isDeleted, group, "a deleted group has come back", group);
+        checker.require(isWanted("PUT", group), group, "a late create brings a deleted name back", group);
+        entry.founders().keySet().forEach(node -> group.founders.add(NodeId.of(node)));
+        // A create passes its check while a group has the name, and may be applied after that one is deleted.
+        attempts.stream()
+                .filter(attempt -> attempt.method.equals("PUT") && attempt.name.equals(group.name))
+                .forEach(attempt -> attempt.isTimely = true);
+    }
+
+    private boolean isWanted(String method, GroupHistory group) {
+        return attempts.stream()
+                .anyMatch(attempt ->
+                        attempt.isTimely && attempt.method.equals(method) && attempt.name.equals(group.name));
+    }
+}

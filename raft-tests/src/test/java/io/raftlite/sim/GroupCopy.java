@@ -1,0 +1,76 @@
+package io.raftlite.sim;
+
+import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.RaftNode;
+
+/** What the checker knows about one data directory of a group, also while its node is down, and after it is gone. */
+final class GroupCopy {
+    enum State {
+        KEPT,
+        /** The operator has wiped its disk. */
+        WIPED,
+        /** Its node has deleted it. */
+        GIVEN_UP
+    }
+
+    final GroupHistory group;
+    final LifecycleHost host;
+    final long incarnation;
+
+    /** Whether it began with the first configuration, and so may found a log. */
+    final boolean isFounder;
+
+    State state = State.KEPT;
+
+    /** The latest status of its last process. */
+    Status status;
+
+    /** The latest configuration that was durable in its log; empty if none was. */
+    Configuration recorded = Configuration.EMPTY;
+
+    /** The highest index that was durable here. */
+    long durableIndex;
+
+    /** The committed id of its log; 0 until it has known one. */
+    long logId;
+
+    /** Null while it does not run. */
+    RaftNode node;
+
+    NumberList machine;
+
+    GroupCopy(GroupHistory group, LifecycleHost host, long incarnation, boolean isFounder) {
+        this.group = group;
+        this.host = host;
+        this.incarnation = incarnation;
+        this.isFounder = isFounder;
+        this.status = Status.of(host.id());
+    }
+
+    NodeId id() {
+        return host.id();
+    }
+
+    boolean isKept() {
+        return state == State.KEPT;
+    }
+
+    boolean runs() {
+        return node != null && !node.isStopping();
+    }
+
+    /** Returns whether it has founded its log alone, and is still its only voter. */
+    boolean isSoleFounder() {
+        return isFounder
+                && group.founders.size() == 1
+                && status.configuration().voters().size() == 1
+                && status.configuration().isVoter(id());
+    }
+
+    @Override
+    public String toString() {
+        return group + " at " + id();
+    }
+}

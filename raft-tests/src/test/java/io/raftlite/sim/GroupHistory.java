@@ -1,0 +1,163 @@
+package io.raftlite.sim;
+
+import io.raftlite.Configuration;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** What the checker knows about one group: all copies and logs with one cluster id. */
+final class GroupHistory {
+    final String name;
+    final String id;
+
+    /** Whether the catalog has made it. The flags of the nodes make the catalog itself, a fixed group, and a plain cluster. */
+    final boolean isRunTime;
+
+    final Set<NodeId> founders = new TreeSet<>();
+    final List<GroupCopy> copies = new ArrayList<>();
+
+    /** The ids that its configurations have had, committed or not. */
+    final Set<Long> proposedLogs = new HashSet<>();
+
+    /** The committed ids of its logs, the first log first. */
+    final List<Long> logs = new ArrayList<>();
+
+    /** For each log, by its first number, how many numbers it had at its latest acknowledgement. */
+    final Map<Long, Long> acknowledged = new HashMap<>();
+
+    /** The hash of the numbers at each acknowledgement, by the first number and their count. */
+    final Map<List<Long>, Long> writes = new HashMap<>();
+
+    /** The highest index at which the first log has acknowledged a write. */
+    long acknowledgedIndex;
+
+    /** The first number of the first log; 0 until that has acknowledged a write. */
+    long firstNumber;
+
+    /** The latest committed configuration of the first log. */
+    Configuration committed = Configuration.EMPTY;
+
+    long committedIndex = -1;
+
+    /** Whether the catalog has recorded that it was founded. */
+    boolean isFounded;
+
+    /** Whether it has left the catalog. */
+    boolean isDeleted;
+
+    long deletedNanos;
+
+    /** Whether an operator was told that its delete is done. */
+    boolean isDeleteDone;
+
+    /** Whether a founder has lost its disk, and nothing that it can read says that the group was founded. */
+    boolean mayHaveSecondLog;
+
+    /** Whether a founder has lost its disk before enough others had recorded its incarnation; it may then vote twice. */
+    boolean hasUnrecordedLoss;
+
+    GroupHistory(String name, String id, boolean isRunTime) {
+        this.name = name;
+        this.id = id;
+        this.isRunTime = isRunTime;
+    }
+
+    long firstLog() {
+        return logs.isEmpty() ? 0 : logs.get(0);
+    }
+
+    /** Returns the copy that a node has now. */
+    Optional<GroupCopy> copyAt(NodeId node) {
+        return copies.stream()
+                .filter(copy -> copy.isKept() && copy.id().equals(node))
+                .findAny();
+    }
+
+    boolean isOfFirstLog(GroupCopy copy) {
+        return copy.logId == 0 || copy.logId == firstLog();
+    }
+
+    /**
+     * Returns whether the loss of a copy lets it form a majority with voters that would take its empty disk for its first one. Raft
+     * cannot tolerate that; see {@code MembershipChanger.bound}.
+     */
+    boolean isUnrecorded(GroupCopy lost) {
+        if (!lost.isFounder || lost.status.term() == 0) {
+            return false;
+        }
+        long unaware = founders.stream()
+                .filter(other -> !other.equals(lost.id()))
+                .filter(other -> copyAt(other)
+                        .filter(copy -> hasRecorded(copy, lost.id()))
+                        .isEmpty())
+                .count();
+        return unaware > 0 && 2 * (1 + unaware) > founders.size();
+    }
+
+    private static boolean hasRecorded(GroupCopy copy, NodeId founder) {
+        return !copy.recorded.members().isEmpty()
+                && copy.recorded
+                        .member(founder)
+                        .filter(member -> member.incarnation() == 0)
+                        .isEmpty();
+    }
+
+    /** Returns whether the guarantees within one log may be broken. Two logs must never be spliced, even then. */
+    boolean isExcused() {
+        return hasUnrecordedLoss && proposedLogs.size() <= 1;
+    }
+
+    /** Returns whether the first log cannot elect a leader any more, if only these nodes are left. */
+    boolean lacksMajority(Predicate<NodeId> isLeft) {
+        if (committedIndex <= 0 && !hasMajority(List.copyOf(founders), Configuration.EMPTY, isLeft)) {
+            return true;
+        }
+        List<Configuration> configurations = new ArrayList<>(List.of(committed));
+        for (GroupCopy copy : copies) {
+            // A member obeys its latest configuration, also one that is not committed.
+            Status status = copy.status;
+            boolean isLatest = status.configurationIndex() > committedIndex
+                    || (status.configuration().isJoint() && committed.isVoter(copy.id()));
+            if (copy.isKept() && isOfFirstLog(copy) && isLatest) {
+                configurations.add(status.configuration());
+            }
+        }
+        return configurations.stream()
+                .anyMatch(one -> !hasMajority(one.voters(), one, isLeft) || !hasMajority(one.outgoing(), one, isLeft));
+    }
+
+    private boolean hasMajority(List<NodeId> voters, Configuration configuration, Predicate<NodeId> isLeft) {
+        long left = voters.stream()
+                .filter(isLeft)
+                .filter(voter -> !hasLostDisk(voter, configuration))
+                .count();
+        return voters.isEmpty() || 2 * left > voters.size();
+    }
+
+    /** Returns whether a member lacks the data that a configuration expects, and no node has deleted it. */
+    boolean hasLostDisk(NodeId node, Configuration configuration) {
+        long bound = configuration.member(node).map(Member::incarnation).orElse(0L);
+        if (bound != 0) {
+            return copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.state == GroupCopy.State.WIPED);
+        }
+        // An unbound founder that starts late only joins, so it cannot stand in for a lost voter.
+        boolean isUsable = copyAt(node)
+                .filter(copy -> copy.isFounder && isOfFirstLog(copy))
+                .isPresent();
+        return !isUsable && copies.stream().anyMatch(copy -> copy.state == GroupCopy.State.WIPED);
+    }
+
+    @Override
+    public String toString() {
+        return (name.isEmpty() ? "the cluster" : name) + (isRunTime ? "#" + id.substring(0, 4) : "");
+    }
+}

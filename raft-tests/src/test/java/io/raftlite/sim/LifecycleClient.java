@@ -1,0 +1,164 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import com.google.gson.JsonObject;
+import io.raftlite.NodeId;
+import io.raftlite.node.catalog.CatalogRoutes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import okhttp3.Headers;
+
+/**
+ * Sends the requests of an operator as {@code raft-client} does: each attempt to another node, until one succeeds or is refused.
+ * Some attempts are delayed or duplicated, as by a proxy. The methods block, and return whether the change was done.
+ */
+final class LifecycleClient {
+    /**
+     * What a client has read before its first attempt.
+     *
+     * @param id of the group with the name; empty if there was none
+     */
+    record Target(String id, long index) {}
+
+    private static final NodeId SELF = NodeId.of("operator");
+    private static final long TIMEOUT_NANOS = 5 * SECOND;
+    private static final int ATTEMPTS = 4;
+    private static final Headers JSON = Headers.of("Content-Type", "application/json");
+
+    /** @param name of the group that it creates, moves or deletes; empty for any other request */
+    private record Request(String method, String path, String body, String name, Target target) {}
+
+    private final LifecycleRun run;
+    private final Lots random;
+
+    LifecycleClient(LifecycleRun run, Lots random) {
+        this.run = run;
+        this.random = random;
+    }
+
+    boolean create(String name, List<NodeId> on) {
+        String nodes = String.join("\",\"", on.stream().map(NodeId::value).toList());
+        return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"on\":[\"" + nodes + "\"]}");
+    }
+
+    boolean move(String name, String from, String to) {
+        return change("POST", name, "{\"from\":\"" + from + "\",\"to\":\"" + to + "\"}");
+    }
+
+    boolean delete(String name) {
+        return change("DELETE", name, "");
+    }
+
+    private boolean change(String method, String name, String body) {
+        String path = CatalogRoutes.GROUPS + "/" + name;
+        Supplier<NodeId> nodes = () -> run.operator().anyNodeBut(NodeId.NONE);
+        if (run.hasFaults() && random.happens(run.settings().oldClients())) {
+            return repeat(new Request(method, path, body, name, null), nodes).isOk();
+        }
+        SimHttp.Reply read = repeat(new Request("GET", path, "", "", null), nodes);
+        if (!read.isOk()) {
+            return false;
+        }
+        String id = read.json().get("group") instanceof JsonObject group
+                ? group.get("id").getAsString()
+                : "";
+        Target target = new Target(id, read.json().get("index").getAsLong());
+        String query = method.equals("PUT") ? "?index=" + target.index : "?id=" + id;
+        boolean isDone = repeat(new Request(method, path + query, body, name, target), nodes)
+                .isOk();
+        // A second cluster says so for any id that it does not know.
+        if (isDone
+                && method.equals("DELETE")
+                && !id.isEmpty()
+                && run.checker().root().logs.size() == 1) {
+            run.checker().runTimeGroup(name, id).isDeleteDone = true;
+        }
+        return isDone;
+    }
+
+    /**
+     * Changes the members of one group, as {@code members} does.
+     *
+     * @param fields more fields of the body, each after a comma
+     */
+    boolean members(GroupHistory group, String change, NodeId node, String fields) {
+        String prefix = group.name.equals(LifecycleProgram.PLAIN) ? "" : "/groups/" + group.name;
+        String url = change.equals("add") ? ",\"url\":\"" + SimSockets.address(node) + prefix + "\"" : "";
+        String body = "{\"change\":\"" + change + "\",\"id\":\"" + node + "\"" + url + fields + "}";
+        Supplier<NodeId> nodes = () -> group.committed.members().isEmpty()
+                ? run.operator().anyNodeBut(NodeId.NONE)
+                : run.operator().preferRunning(group.committed.voters());
+        return repeat(new Request("POST", prefix + "/api/v1/members", body, "", null), nodes)
+                .isOk();
+    }
+
+    /** Deletes a copy that belongs to no group, as {@code groups prune} does. */
+    boolean prune(String name, NodeId node) {
+        return repeat(new Request("DELETE", "/api/v1/leftovers/" + name, "", "", null), () -> node)
+                .isOk();
+    }
+
+    private SimHttp.Reply repeat(Request request, Supplier<NodeId> nodes) {
+        boolean isOfFaults = run.hasFaults();
+        for (int attempt = 0; attempt < ATTEMPTS && run.hasFaults() == isOfFaults; attempt++) {
+            SimHttp.Reply reply = attempt(request, nodes.get());
+            boolean isPending = reply.isOk() && reply.text().contains("\"done\":false");
+            if (!isPending && (reply.isOk() || reply.status() == 400 || reply.status() == 409)) {
+                return reply;
+            }
+            run.threads().sleep(random.between(0, SECOND / 2));
+        }
+        return SimHttp.Reply.TIMEOUT;
+    }
+
+    private SimHttp.Reply attempt(Request request, NodeId node) {
+        CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
+        boolean isLate = run.hasFaults() && random.happens(run.settings().lateRequests());
+        if (isLate) {
+            run.eventQueue().in(random.between(0, 30 * SECOND), () -> {
+                if (run.hasFaults()) {
+                    send(request, node, result);
+                }
+            });
+        }
+        if (!isLate || random.happens(0.5)) {
+            run.nemesis().aimAt(run.host(node));
+            send(request, node, result);
+        }
+        run.threads().await(result::isDone, TIMEOUT_NANOS);
+        run.count(LifecycleSituation.REQUEST_TIMED_OUT, result.complete(SimHttp.Reply.TIMEOUT));
+        return result.join();
+    }
+
+    private void send(Request request, NodeId node, CompletableFuture<SimHttp.Reply> result) {
+        CatalogChecker checker = run.checker().catalogs();
+        CatalogChecker.Attempt[] attempt = new CatalogChecker.Attempt[1];
+        String line = request.method + " " + request.path + " " + request.body;
+        Runnable executing = () -> {
+            boolean isLate = result.isDone();
+            run.count(LifecycleSituation.REQUEST_EXECUTED_AFTER_ITS_CALLER_GAVE_UP, isLate);
+            if (!request.method.equals("GET")) {
+                run.note(() -> node + (isLate ? " executes late: " : " executes: ") + line);
+            }
+            if (!request.name.isEmpty() && run.checker().root() != null) {
+                attempt[0] = checker.executes(run.host(node), request.method, request.name, request.target);
+            }
+        };
+        SimHttp.Message message =
+                new SimHttp.Message(request.method, request.path, JSON, request.body.getBytes(StandardCharsets.UTF_8));
+        run.http().send(SELF, node, message, executing, reply -> {
+            run.note(() ->
+                    node + " responds to " + line + ": " + reply.status() + " " + (reply.isOk() ? "" : reply.text()));
+            if (!reply.code().isEmpty()) {
+                run.count("refusal " + reply.code());
+            }
+            if (reply.isOk()) {
+                checker.ended(attempt[0]);
+            }
+            result.complete(reply);
+        });
+    }
+}

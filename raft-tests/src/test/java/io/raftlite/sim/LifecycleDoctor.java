@@ -1,0 +1,242 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Checks the liveness of a {@link LifecycleRun}. After the faults, it does what {@code doctor} advises: it replaces nodes that have
+ * lost their data, cancels moves to them, and prunes leftovers. It sends nothing to a group that needs no repair, so a lost wake-up
+ * shows.
+ */
+final class LifecycleDoctor {
+    /** A member that was down when its group quiesced may legally stay behind for a minute. */
+    private static final long TIMEOUT_NANOS = 150 * SECOND;
+
+    /** The cluster must agree for this many seconds in a row, because a request may still be in flight. */
+    private static final int STEADY_ROUNDS = 4;
+
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final LifecycleOperator operator;
+    private final Set<NodeId> replaced = new HashSet<>();
+
+    LifecycleDoctor(LifecycleRun run) {
+        this.run = run;
+        this.checker = run.checker();
+        this.operator = run.operator();
+    }
+
+    /** Repairs the cluster until it is at rest, and returns true; false if only a recovery could help. Blocks. */
+    boolean awaitRest() {
+        long deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
+        for (int steady = 0; steady < STEADY_ROUNDS; ) {
+            run.threads().sleep(SECOND);
+            if (checker.root() != null && isBeyondRepair(checker.root())) {
+                run.count(LifecycleSituation.MAJORITY_LOST, true);
+                return false;
+            }
+            String difference = checker.root() == null ? "no node has started" : difference();
+            steady = difference.isEmpty() ? steady + 1 : 0;
+            if (!difference.isEmpty() && run.eventQueue().now() > deadlineNanos) {
+                SafetyChecker.require(
+                        checker.root() != null && checker.root().hasUnrecordedLoss,
+                        "the cluster does not come to rest: " + difference);
+                run.count("excused after the loss of an unrecorded founder");
+                return false;
+            }
+            if (!difference.isEmpty() && checker.root() != null) {
+                repair();
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether a group would need a recovery, or may have broken the rules of Raft. */
+    boolean isBeyondRepair(GroupHistory group) {
+        if (group == checker.root()) {
+            return group.lacksMajority(node -> run.host(node).isInstalled());
+        }
+        return group.hasUnrecordedLoss
+                || group.logs.size() > 1
+                || group.lacksMajority(
+                        node -> run.host(node).isInstalled() && checker.nodes().contains(node))
+                || (group.isRunTime
+                        ? !run.settings().fixedNodes().isEmpty()
+                                && group.name.equals(run.settings().fixedName())
+                        : group.logs.isEmpty());
+    }
+
+    private boolean isDead(GroupHistory group, Member member) {
+        NodeId node = member.id();
+        Optional<GroupCopy> copy = group.copyAt(node);
+        boolean isFixed = !group.isRunTime && group != checker.root();
+        return !run.host(node).isInstalled()
+                || !checker.nodes().contains(node)
+                || (member.incarnation() != 0 && group.hasLostDisk(node, group.committed))
+                || copy.filter(own -> !group.isOfFirstLog(own)).isPresent()
+                || (isFixed && copy.filter(GroupCopy::runs).isEmpty());
+    }
+
+    private List<NodeId> deadMembers(GroupHistory group) {
+        return group.committed.members().stream()
+                .filter(member -> isDead(group, member))
+                .map(Member::id)
+                .toList();
+    }
+
+    private void repair() {
+        GroupHistory root = checker.root();
+        for (LifecycleHost host : run.hosts()) {
+            boolean isRefused = deadMembers(root).contains(host.id())
+                    || root.copyAt(host.id())
+                            .filter(copy -> !root.isOfFirstLog(copy))
+                            .isPresent()
+                    || (!host.refusal().isEmpty() && !host.refusal().startsWith("--join") && host.wasCalledWiped());
+            if (host.isInstalled() && isRefused) {
+                advise("retire " + host.id());
+                host.retire();
+            }
+        }
+        Catalog.State catalog = checker.catalogs().latest();
+        catalog.groups().values().forEach(this::repairEntry);
+        for (NodeId node : deadMembers(root)) {
+            if (replaced.add(node)) {
+                advise("replace " + node);
+                operator.replace(node);
+            }
+        }
+        for (GroupHistory group : operator.liveGroups()) {
+            for (NodeId node : group != root && isBeyondRepair(group) ? List.<NodeId>of() : deadMembers(group)) {
+                advise("remove " + node + " from " + group);
+                operator.client().members(group, "remove", node, "");
+            }
+        }
+        for (NodeId node : checker.nodes()) {
+            // A node that has always been a member deletes its leftovers by itself.
+            for (String name : checker.wasEverRemoved(node) ? unlisted(node) : List.<String>of()) {
+                advise("prune " + name + " at " + node);
+                operator.client().prune(name, node);
+            }
+        }
+    }
+
+    private void repairEntry(GroupEntry entry) {
+        GroupHistory group = operator.history(entry);
+        if (isBeyondRepair(group)) {
+            advise("delete " + group);
+            operator.client().delete(entry.name());
+            return;
+        }
+        entry.move()
+                .filter(move -> !checker.nodes().contains(NodeId.of(move.to()))
+                        || deadMembers(checker.root()).contains(NodeId.of(move.to())))
+                .ifPresent(move -> {
+                    NodeId to = NodeId.of(move.to());
+                    if (!checker.nodes().contains(NodeId.of(move.from()))
+                            && !checker.nodes().contains(to)) {
+                        // The opposite move would not end either.
+                        advise("start a new node " + to);
+                        run.host(to).retire();
+                        operator.addNode(run.host(to));
+                        return;
+                    }
+                    advise("cancel the move of " + group);
+                    operator.client().move(entry.name(), move.to(), move.from());
+                });
+    }
+
+    private void advise(String step) {
+        run.note(() -> "the doctor advises: " + step);
+        run.count(LifecycleSituation.REPAIR, true);
+    }
+
+    /** Returns the names of the run-time groups that a node has, although the catalog does not list them there. */
+    private List<String> unlisted(NodeId node) {
+        return run.host(node).copies().stream()
+                .filter(copy -> copy.group.isRunTime)
+                .filter(copy -> checker.catalogs()
+                        .latest()
+                        .group(copy.group.name)
+                        .filter(entry -> entry.id().equals(copy.group.id)
+                                && entry.members().has(node.value()))
+                        .isEmpty())
+                .map(copy -> copy.group.name)
+                .toList();
+    }
+
+    /** Returns what still differs from a cluster at rest that has all acknowledged writes; empty if nothing. */
+    private String difference() {
+        Catalog.State catalog = checker.catalogs().latest();
+        String ofRoot = difference(checker.root());
+        if (!ofRoot.isEmpty() || run.settings().isPlain()) {
+            return ofRoot;
+        }
+        if (!catalog.leftovers().isEmpty()) {
+            return "leftovers remain: " + catalog.leftovers();
+        }
+        for (NodeId node : checker.nodes()) {
+            if (!checker.catalogs().isLatest(run.host(node)) || !catalog.nodes().containsKey(node.value())) {
+                return "a node is not up to date in the catalog: " + node;
+            }
+            if (!unlisted(node).isEmpty()) {
+                return "a node keeps data that is not its own: " + node + " has " + unlisted(node);
+            }
+        }
+        for (GroupEntry entry : catalog.groups().values()) {
+            Set<String> members = new TreeSet<>();
+            operator.history(entry)
+                    .committed
+                    .members()
+                    .forEach(member -> members.add(member.id().value()));
+            if (!entry.isFounded()
+                    || entry.move().isPresent()
+                    || isBeyondRepair(operator.history(entry))
+                    || !members.equals(entry.members().addresses().keySet())) {
+                return "an operation does not end: " + entry;
+            }
+        }
+        return operator.liveGroups().stream()
+                .filter(group -> !isBeyondRepair(group))
+                .map(this::difference)
+                .filter(difference -> !difference.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    private String difference(GroupHistory group) {
+        if (group.logs.isEmpty()) {
+            return "a group is not founded: " + group;
+        }
+        for (Member member : group.committed.members()) {
+            GroupCopy copy = group.copyAt(member.id()).filter(GroupCopy::runs).orElse(null);
+            if (copy == null || isDead(group, member)) {
+                return "a member does not run: " + group + " at " + member.id() + " "
+                        + run.host(member.id()).refusal();
+            }
+            Status status = copy.status;
+            if (status.leader().isNone() || !status.configuration().equals(group.committed)) {
+                return "a member follows no leader of its group: " + copy + " has " + status;
+            }
+            if (member.kind() == Member.Kind.JOINING || status.configuration().isJoint()) {
+                return "a change of members does not end: " + group + " has " + status.configuration();
+            }
+            long count = group.acknowledged.getOrDefault(group.firstNumber, 0L);
+            if (count > 0
+                    && (copy.machine.summary().first() != group.firstNumber
+                            || copy.machine.summary().count() < count)) {
+                return "a member lacks acknowledged writes: " + copy;
+            }
+        }
+        return "";
+    }
+}

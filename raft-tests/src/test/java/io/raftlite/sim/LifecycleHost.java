@@ -1,0 +1,389 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.Handshake;
+import io.raftlite.NodeId;
+import io.raftlite.http.Links;
+import io.raftlite.http.SimulatedLinks;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.storage.MemoryVolume;
+import io.undertow.server.HttpHandler;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
+final class LifecycleHost implements SimMachine {
+    private static final long MICRO = 1_000;
+
+    private final NodeId id;
+    private final LifecycleRun run;
+    private final Lots random;
+    private final SimClock clock;
+
+    /** The copies on its disk, by the name of their group. */
+    private final Map<String, GroupCopy> copies = new TreeMap<>();
+
+    private MemoryVolume volume;
+    private SimJvm jvm;
+    private LifecycleProgram program;
+    private SimulatedLinks links;
+    private HttpHandler handler;
+
+    /** The node in its {@code --join}; null for a founder. */
+    private NodeId contact;
+
+    private boolean isInstalled;
+    private boolean isOff;
+    private boolean wasCalledWiped;
+    private long downUntilNanos;
+    private long pausedUntilNanos;
+    private long stalledUntilNanos;
+    private long slowDiskNanos;
+    private String refusal = "";
+
+    LifecycleHost(NodeId id, LifecycleRun run, Lots random) {
+        this.id = id;
+        this.run = run;
+        this.random = random;
+        this.clock = new SimClock(run.eventQueue()::now);
+        this.volume = new MemoryVolume(random.next(), this::syncing);
+        clock.jump(random.between(0, 1_000 * SECOND));
+    }
+
+    /**
+     * Enables the service, which starts after a time.
+     *
+     * @param join null to found the cluster
+     */
+    void install(NodeId join, long delayNanos) {
+        contact = join;
+        isInstalled = true;
+        startIn(delayNanos);
+    }
+
+    /** Returns whether the service is enabled, so that the node runs or will run. */
+    boolean isInstalled() {
+        return isInstalled;
+    }
+
+    NodeId contact() {
+        return contact;
+    }
+
+    /** Returns why the last start has failed; empty if it has not. */
+    String refusal() {
+        return refusal;
+    }
+
+    boolean wasCalledWiped() {
+        return wasCalledWiped;
+    }
+
+    private void start() {
+        if (jvm != null || !isInstalled || now() < downUntilNanos) {
+            return;
+        }
+        note(() -> contact == null ? "starts" : "starts with --join " + contact);
+        SimJvm own = new SimJvm(this, run.eventQueue(), volume, random);
+        LifecycleProgram started = new LifecycleProgram(run, this);
+        jvm = own;
+        program = started;
+        isOff = false;
+        volume.shortages(run.hasFaults() ? run.settings().shortages() : 0);
+        run.count(
+                LifecycleSituation.REMOVED_NODE_STARTED,
+                !copies.isEmpty() && run.checker().isRemoved(id));
+        own.enterIn(threadNanos(), () -> {
+            try {
+                refusal = "";
+                started.start();
+            } catch (NodeException refused) {
+                if (!own.hasEnded()) {
+                    refused(refused);
+                }
+            }
+        });
+    }
+
+    private void refused(NodeException failure) {
+        note(() -> "cannot start: " + failure.getMessage());
+        run.count(LifecycleSituation.START_REFUSED, true);
+        refusal = failure.withFlags();
+        boolean isOfContact = contact != null && refusal.startsWith("--join");
+        SafetyChecker.require(
+                isOfContact || hasExcuse(), "a node refuses to start on its intact disk: " + id + ": " + refusal);
+        if (isOfContact) {
+            contact = run.operator().anyNodeBut(id);
+        }
+        end(false);
+        startIn(random.between(SECOND / 2, wasCalledWiped ? 20 * SECOND : 3 * SECOND));
+    }
+
+    /** Returns whether anything has happened that allows this node to halt, or to refuse its start. */
+    boolean hasExcuse() {
+        return volume.wasShort()
+                || volume.hasFailed()
+                || wasCalledWiped
+                || copies.values().stream().anyMatch(copy -> copy.group.isExcused());
+    }
+
+    @Override
+    public boolean explains(String line, Throwable cause) {
+        return hasExcuse();
+    }
+
+    /** Restarts the process a while after one of its groups has halted. */
+    void halted() {
+        SimJvm own = jvm;
+        run.eventQueue().in(random.between(0, 2 * SECOND), () -> {
+            if (!own.hasEnded()) {
+                crash(0);
+            }
+        });
+    }
+
+    /** Ends the process, and keeps it down for a time. In half of the cases the machine loses its power. */
+    void crash(long downNanos) {
+        end(random.happens(0.5));
+        startIn(downNanos);
+    }
+
+    /** Closes the node in order, as on {@code SIGTERM}, and keeps it down for a time. */
+    void stop(long downNanos) {
+        SimJvm own = jvm;
+        if (own == null || !program.beginClose()) {
+            return;
+        }
+        note(() -> "is asked to stop");
+        LifecycleProgram stopping = program;
+        own.enterIn(0, () -> {
+            stopping.close();
+            if (!own.hasEnded()) {
+                end(false);
+                startIn(downNanos);
+            }
+        });
+    }
+
+    private void startIn(long nanos) {
+        downUntilNanos = Math.max(downUntilNanos, now() + (run.hasFaults() ? nanos : Math.min(nanos, 3 * SECOND)));
+        run.eventQueue().at(downUntilNanos, this::start);
+    }
+
+    private void end(boolean losesPower) {
+        SimJvm ending = jvm;
+        if (ending == null) {
+            return;
+        }
+        program.observe();
+        note(() -> losesPower ? "loses its power" : "ends");
+        jvm = null;
+        program = null;
+        links = null;
+        handler = null;
+        pausedUntilNanos = 0;
+        isOff = losesPower;
+        ending.end();
+        volume.endProcess();
+        copies.values().forEach(copy -> copy.node = null);
+        run.sockets().ended(ending, losesPower);
+        run.http().ended(ending);
+        if (losesPower) {
+            run.count(LifecycleSituation.POWER_LOSS, true);
+            volume.losePower();
+        }
+    }
+
+    /** Replaces the disk with an empty one. The service starts with its usual flags after a time. */
+    void wipe(long downNanos) {
+        end(false);
+        note(() -> "loses its disk");
+        copies.values().forEach(run.checker()::wiped);
+        copies.clear();
+        wasCalledWiped = false;
+        refusal = "";
+        volume = new MemoryVolume(random.next(), this::syncing);
+        startIn(downNanos);
+    }
+
+    /** Takes the machine out of service, and wipes its disk. */
+    void retire() {
+        isInstalled = false;
+        wipe(0);
+    }
+
+    /** Ends the process at the end of a run. */
+    void abandon() {
+        if (jvm != null) {
+            jvm.end();
+            run.http().ended(jvm);
+        }
+    }
+
+    /** Ends the faults of this machine, and a process whose disk has failed. */
+    void endFaults() {
+        volume.calm();
+        stalledUntilNanos = 0;
+        slowDiskNanos = 0;
+        downUntilNanos = 0;
+        if (volume.hasFailed()) {
+            end(false);
+        }
+        start();
+    }
+
+    /** Sometimes lets other threads run during an fsync. Each such wait costs two switches of real threads. */
+    private void syncing(Path file) {
+        if (random.happens(0.02)) {
+            SimJvm.current().sleep(diskNanos());
+        }
+    }
+
+    void pause(long nanos) {
+        pausedUntilNanos = Math.max(pausedUntilNanos, now() + nanos);
+    }
+
+    void stallDisk(long nanos) {
+        stalledUntilNanos = now() + nanos;
+    }
+
+    /** Makes each task of the disk take up to this much longer. */
+    void slowDisk(long nanos) {
+        slowDiskNanos = nanos;
+    }
+
+    /** Returns whether the process runs, and is not paused. */
+    boolean isAwake() {
+        return isListening() && pausedUntilNanos <= now();
+    }
+
+    private long now() {
+        return run.eventQueue().now();
+    }
+
+    Links createLinks(String name, Duration electionTimeout) {
+        SimJvm own = SimJvm.current();
+        SimulatedLinks created =
+                new SimulatedLinks(name, electionTimeout, run.sockets().of(this, own));
+        links = own.hasEnded() ? links : created;
+        return created.links();
+    }
+
+    void listen(HttpHandler port) {
+        handler = SimJvm.current().hasEnded() ? handler : port;
+    }
+
+    /** Notices the call of a member that knows another disk of this node. */
+    void called(Handshake receiver, Handshake sender) {
+        boolean isOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != receiver.incarnation();
+        if (isOtherDisk && !SimJvm.current().hasEnded()) {
+            run.count(LifecycleSituation.NODE_CALLED_WIPED, !wasCalledWiped);
+            wasCalledWiped = true;
+            program.calledWiped(receiver.incarnation());
+        }
+    }
+
+    @Override
+    public void afterEvent() {
+        program.observe();
+    }
+
+    /** Returns the program that runs; null if none does. */
+    LifecycleProgram program() {
+        return program;
+    }
+
+    /** Returns the copy of the group with this name; null if there is none. */
+    GroupCopy copy(String name) {
+        return copies.get(name);
+    }
+
+    Collection<GroupCopy> copies() {
+        return copies.values();
+    }
+
+    void add(GroupCopy copy) {
+        copies.put(copy.group.name, copy);
+    }
+
+    void remove(GroupCopy copy) {
+        copies.remove(copy.group.name, copy);
+    }
+
+    HttpHandler handler() {
+        return handler;
+    }
+
+    SimHttp http() {
+        return run.http();
+    }
+
+    MemoryVolume volume() {
+        return volume;
+    }
+
+    MemoryVolume.Sizes sizes() {
+        return run.settings().sizes();
+    }
+
+    @Override
+    public NodeId id() {
+        return id;
+    }
+
+    @Override
+    public SimClock clock() {
+        return clock;
+    }
+
+    @Override
+    public long pausedUntilNanos() {
+        return pausedUntilNanos;
+    }
+
+    @Override
+    public long threadNanos() {
+        return random.between(MICRO, run.settings().maxThreadNanos());
+    }
+
+    @Override
+    public long diskNanos() {
+        Faults faults = run.settings().baseline();
+        return random.between(faults.minFlush().toNanos(), faults.maxFlush().toNanos() + slowDiskNanos);
+    }
+
+    @Override
+    public boolean isDiskStalled() {
+        return now() < stalledUntilNanos;
+    }
+
+    @Override
+    public boolean isOff() {
+        return isOff;
+    }
+
+    @Override
+    public boolean isListening() {
+        return handler != null;
+    }
+
+    @Override
+    public SimJvm jvm() {
+        return jvm;
+    }
+
+    @Override
+    public SimulatedLinks links() {
+        return links;
+    }
+
+    @Override
+    public void note(Supplier<String> text) {
+        run.note(() -> id + " " + text.get());
+    }
+}

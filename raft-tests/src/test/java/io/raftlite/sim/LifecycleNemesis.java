@@ -1,0 +1,226 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.FaultContext.MILLI;
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.NodeId;
+import io.raftlite.node.storage.MemoryVolume;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Injects the faults of a {@link LifecycleRun}: at random times, and in the moments after an election, a start or a request. */
+final class LifecycleNemesis {
+    enum Fault {
+        CRASH,
+        CRASH_AT_A_WRITE,
+        /** A node is down for several operations. */
+        ABSENCE,
+        STOP,
+        PAUSE,
+        SUSPENSION,
+        CLOCK,
+        CUT,
+        ISOLATION,
+        PARTITION,
+        FIREWALL,
+        RESET,
+        SLOW_NETWORK,
+        SLOW_DISK,
+        STALLED_DISK,
+        FULL_DISK,
+        NO_DESCRIPTORS,
+        FAILED_FSYNC,
+        FAILED_WRITE
+    }
+
+    private final LifecycleRun run;
+    private final Lots random;
+
+    /** For each direction, the number of faults that cut it. */
+    private final Map<List<NodeId>, Integer> cuts = new HashMap<>();
+
+    private long slowUntilNanos;
+
+    /** The ends of the faults that may still last. */
+    private final List<Long> endsNanos = new ArrayList<>();
+
+    LifecycleNemesis(LifecycleRun run, Lots random) {
+        this.run = run;
+        this.random = random;
+    }
+
+    void start() {
+        run.eventQueue().in(random.between(0, run.settings().faultPauseNanos()), () -> {
+            if (run.hasFaults()) {
+                inject(random.oneOf(installed()));
+                start();
+            }
+        });
+    }
+
+    /** Sometimes injects a fault at a node that has just begun something. */
+    void aimAt(LifecycleHost host) {
+        if (run.hasFaults() && random.happens(run.settings().aimed() / 2)) {
+            injectSoon(host);
+        }
+    }
+
+    /** Sometimes injects a fault at a copy that has just started or been elected, or at the leader that it needs. */
+    void aimAt(GroupCopy copy) {
+        if (run.hasFaults() && random.happens(run.settings().aimed())) {
+            injectSoon(copy.group.copies.stream()
+                    .filter(other -> other.runs() && other.status.isLeader() && random.happens(0.5))
+                    .findFirst()
+                    .orElse(copy)
+                    .host);
+        }
+    }
+
+    private void injectSoon(LifecycleHost host) {
+        run.eventQueue().in(random.between(0, random.oneOf(List.of(0L, 2L, 10L, 50L)) * MILLI), () -> inject(host));
+    }
+
+    boolean isNetworkSlow() {
+        return run.hasFaults() && now() < slowUntilNanos;
+    }
+
+    private long now() {
+        return run.eventQueue().now();
+    }
+
+    private List<LifecycleHost> installed() {
+        return run.hosts().stream().filter(LifecycleHost::isInstalled).toList();
+    }
+
+    private void inject(LifecycleHost host) {
+        // With more faults at a time, a cluster would hardly ever have a majority, and no operation would get far.
+        endsNanos.removeIf(end -> end <= now());
+        if (!run.hasFaults() || !random.happens(Math.pow(0.5, endsNanos.size()))) {
+            return;
+        }
+        Fault fault = random.oneOf(run.settings().faults());
+        boolean lasts = fault == Fault.ABSENCE || random.happens(run.settings().lasting());
+        long nanos = Math.min(
+                lasts ? random.between(5 * SECOND, 60 * SECOND) : random.between(0, 4 * SECOND),
+                run.settings().faultsNanos() - now());
+        endsNanos.add(now() + nanos);
+        run.count("fault " + fault);
+        host.note(() -> "gets the fault " + fault + " for " + nanos / MILLI + " ms");
+        inject(fault, host, nanos);
+    }
+
+    private void inject(Fault fault, LifecycleHost host, long nanos) {
+        MemoryVolume volume = host.volume();
+        switch (fault) {
+            case CRASH, ABSENCE -> host.crash(nanos);
+            case CRASH_AT_A_WRITE -> volume.crashAfter(random.between(0, 30), () -> host.crash(nanos));
+            case STOP -> host.stop(nanos);
+            case PAUSE -> host.pause(nanos);
+            case SUSPENSION -> {
+                host.pause(nanos);
+                host.clock().setBack(nanos);
+            }
+            case CLOCK -> {
+                host.clock().jump(random.between(0, 5 * SECOND));
+                host.clock().drift(random.between(-50_000, 50_000));
+            }
+            case CUT -> cutSome(host, nanos);
+            case ISOLATION -> partition(List.of(host), nanos);
+            case PARTITION -> partition(List.of(host, random.oneOf(installed())), nanos);
+            case FIREWALL -> block(host, nanos);
+            case RESET -> installed().forEach(other -> reset(host, other));
+            case SLOW_NETWORK -> slowNetwork(nanos);
+            case SLOW_DISK -> {
+                host.slowDisk(random.between(20, 400) * MILLI);
+                undo(nanos, () -> host.slowDisk(0));
+            }
+            case STALLED_DISK -> host.stallDisk(Math.min(nanos, 12 * SECOND));
+            case FULL_DISK -> {
+                volume.fill(random.between(0, 20));
+                undo(Math.min(nanos, 12 * SECOND), volume::free);
+            }
+            case NO_DESCRIPTORS -> {
+                volume.exhaustDescriptors();
+                undo(Math.min(nanos, 12 * SECOND), volume::free);
+            }
+            case FAILED_FSYNC -> volume.failSync(random.between(0, 10));
+            case FAILED_WRITE -> volume.failWrite(random.between(0, 10));
+        }
+    }
+
+    private void undo(long nanos, Runnable action) {
+        run.eventQueue().in(nanos, action);
+    }
+
+    private void cutSome(LifecycleHost host, long nanos) {
+        boolean isOneWay = random.happens(0.3);
+        for (LifecycleHost other : installed()) {
+            if (other != host && random.happens(0.5)) {
+                host.note(() -> "is cut off from " + other.id());
+                cut(host.id(), other.id(), nanos);
+                if (!isOneWay) {
+                    cut(other.id(), host.id(), nanos);
+                }
+            }
+        }
+    }
+
+    private void partition(List<LifecycleHost> apart, long nanos) {
+        run.note(() -> apart.stream().map(LifecycleHost::id).toList() + " are cut off");
+        for (LifecycleHost inside : apart) {
+            for (LifecycleHost outside : run.hosts()) {
+                if (!apart.contains(outside)) {
+                    cut(inside.id(), outside.id(), nanos);
+                    cut(outside.id(), inside.id(), nanos);
+                }
+            }
+        }
+    }
+
+    private void cut(NodeId from, NodeId to, long nanos) {
+        cuts.merge(List.of(from, to), 1, Integer::sum);
+        run.network().cut(from, to);
+        undo(nanos, () -> {
+            if (cuts.merge(List.of(from, to), -1, Integer::sum) == 0) {
+                run.network().heal(from, to);
+            }
+        });
+    }
+
+    /** Lets a node refuse the new connections of some others, or these refuse its connections. */
+    private void block(LifecycleHost host, long nanos) {
+        boolean isInbound = random.happens(0.7);
+        for (LifecycleHost other : installed()) {
+            if (other != host && random.happens(0.8)) {
+                LifecycleHost opener = isInbound ? other : host;
+                LifecycleHost acceptor = isInbound ? host : other;
+                opener.note(() -> "can open no connections to " + acceptor.id());
+                run.sockets().block(opener.id(), acceptor.id(), random.happens(0.5));
+                reset(opener, acceptor);
+                undo(nanos, () -> run.sockets().unblock(opener.id(), acceptor.id()));
+            }
+        }
+    }
+
+    private void reset(LifecycleHost opener, LifecycleHost acceptor) {
+        for (SimSocket socket : run.sockets().opened(opener.id(), acceptor.id())) {
+            (random.happens(0.5) ? socket : socket.peer()).resetAfter(random.between(0, 200), random.happens(0.3));
+        }
+    }
+
+    private void slowNetwork(long nanos) {
+        Faults baseline = run.settings().baseline();
+        slowUntilNanos = Math.max(slowUntilNanos, now() + nanos);
+        run.network()
+                .faults(baseline.withDelay(Duration.ofMillis(5), Duration.ofMillis(random.between(10, 250)))
+                        .withNetwork(0.02, 0, 0));
+        undo(nanos, () -> {
+            if (!isNetworkSlow()) {
+                run.network().faults(baseline);
+            }
+        });
+    }
+}

@@ -1,0 +1,210 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.NodeInternals;
+import io.raftlite.node.RaftGroups;
+import io.raftlite.node.RaftNode;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.replica.StateMachine;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** One process of a node. It starts the node through the public API, as a user's program does, and shows it to the checker. */
+final class LifecycleProgram {
+    static final String KIND = "numbers";
+
+    /** The name of the only group of a plain node. */
+    static final String PLAIN = "";
+
+    private final LifecycleRun run;
+    private final LifecycleHost host;
+
+    /** The latest state machine of each name. */
+    private final Map<String, NumberList> machines = new HashMap<>();
+
+    /** For each incarnation that a member has called wiped, the time of the first such call. */
+    private final Map<Long, Long> calledWipedNanos = new HashMap<>();
+
+    private final Set<RaftNode> halted = new HashSet<>();
+    private Map<String, RaftNode> groups = Map.of();
+    private NodeInternals internals;
+    private Catalog.State catalog;
+
+    /** Null until the node has started. */
+    private Runnable closer;
+
+    private boolean isClosing;
+
+    LifecycleProgram(LifecycleRun run, LifecycleHost host) {
+        this.run = run;
+        this.host = host;
+    }
+
+    /** Starts the node; blocks. */
+    void start() throws NodeException {
+        LifecycleSettings settings = run.settings();
+        if (settings.isPlain()) {
+            RaftNode node = RaftNode.start(config(), machine(PLAIN), (own, api) -> {
+                groups = Map.of(PLAIN, own);
+                return api;
+            });
+            closer = node::close;
+            return;
+        }
+        RaftGroups node = RaftGroups.builder(config())
+                .kind(KIND, this::machine)
+                .web((own, api) -> {
+                    internals = new NodeInternals(own);
+                    groups = internals.groups();
+                    return api;
+                })
+                .start();
+        closer = node::close;
+        if (settings.fixedNodes().contains(host.id().value())
+                && run.eventQueue().now() >= settings.fixedFromNanos()) {
+            startFixed(node, 2 * SECOND);
+        }
+    }
+
+    private NodeConfig config() {
+        LifecycleSettings settings = run.settings();
+        Map<String, URI> founders = new TreeMap<>();
+        settings.founderIds().forEach(id -> founders.put(id, SimSockets.address(NodeId.of(id))));
+        String id = host.id().value();
+        NodeConfig.Builder builder = host.contact() == null
+                ? NodeConfig.builder("raft", id, founders)
+                : NodeConfig.joining(id, SimSockets.address(host.id()), SimSockets.address(host.contact()));
+        return builder.data(MemoryVolume.DATA)
+                .electionTimeout(settings.electionTimeout())
+                .heartbeat(settings.electionTimeout().dividedBy(3))
+                .snapshotBytes(settings.snapshotBytes())
+                .build();
+    }
+
+    /** Tries again after a refusal, which need not last: the contact may be down, or a run-time group may have the name. */
+    private void startFixed(RaftGroups node, long pauseNanos) {
+        if (isClosing) {
+            return;
+        }
+        LifecycleSettings settings = run.settings();
+        Set<String> members = new TreeSet<>(settings.fixedNodes());
+        if (host.contact() == null) {
+            members.retainAll(settings.founderIds());
+        }
+        String name = settings.fixedName();
+        NumberList before = machines.get(name);
+        try {
+            node.group(name, members, machine(name));
+        } catch (NodeException | IllegalStateException refused) {
+            machines.compute(name, (same, failed) -> before);
+            host.note(() -> "cannot start its fixed group: " + refused.getMessage());
+            SimJvm.current().enterIn(pauseNanos, () -> startFixed(node, Math.min(2 * pauseNanos, 16 * SECOND)));
+        }
+    }
+
+    private StateMachine machine(String name) {
+        SimJvm own = SimJvm.current();
+        NumberList list = new NumberList((number, index, after) -> {
+            if (!own.hasEnded()) {
+                // The node would catch the violation.
+                run.eventQueue().in(0, () -> run.checker().applied(host, number, index, after));
+            }
+        });
+        machines.put(name, list);
+        run.count(LifecycleSituation.DATABASE_OPENED, run.settings().hasDatabases());
+        return run.settings().hasDatabases() ? new DurableNumberList(list, name.hashCode() % 2 == 0) : list;
+    }
+
+    /** Returns whether {@link #close} may be called. */
+    boolean beginClose() {
+        boolean mayClose = closer != null && !isClosing;
+        isClosing |= mayClose;
+        return mayClose;
+    }
+
+    /** Closes the node; blocks. */
+    void close() {
+        closer.run();
+    }
+
+    void calledWiped(long incarnation) {
+        calledWipedNanos.putIfAbsent(incarnation, run.eventQueue().now());
+    }
+
+    /** Returns how long ago a member has first called a copy wiped; negative if none has. */
+    long calledWipedAgoNanos(GroupCopy copy) {
+        long now = run.eventQueue().now();
+        return now - calledWipedNanos.getOrDefault(copy.incarnation, now + 1);
+    }
+
+    /** Returns the catalog as far as this process has applied it; null if it has none. */
+    Catalog.State catalog() {
+        return catalog;
+    }
+
+    /** Shows the checker what has changed since the last call. */
+    @SuppressWarnings("ReferenceEquality") // A node makes a new object for each change.
+    void observe() {
+        for (Map.Entry<String, RaftNode> group : groups.entrySet()) {
+            RaftNode node = group.getValue();
+            GroupCopy copy = host.copy(group.getKey());
+            if (node.isStopping()) {
+                observeHalt(node);
+                if (copy == null || copy.node != node) {
+                    continue;
+                }
+            } else if (copy == null || copy.node != node) {
+                copy = opened(group.getKey(), node);
+            }
+            Status status = NodeInternals.status(node);
+            if (status != copy.status) {
+                run.checker().stepped(copy, status);
+            }
+        }
+        Catalog.State state = internals == null ? null : internals.catalog();
+        GroupCopy own = state == catalog ? null : host.copy(Catalog.NAME);
+        if (own != null && own.logId != 0) {
+            catalog = state;
+            run.checker().catalogs().applied(own, state);
+        }
+    }
+
+    private GroupCopy opened(String name, RaftNode node) {
+        DataDirectory data = NodeInternals.data(node);
+        GroupCopy copy = run.checker()
+                .opened(
+                        host,
+                        name,
+                        data.birth().cluster(),
+                        data.incarnation(),
+                        data.birth().initial().members().stream()
+                                .map(Member::id)
+                                .toList());
+        copy.node = node;
+        copy.machine = machines.get(name);
+        return copy;
+    }
+
+    private void observeHalt(RaftNode node) {
+        NodeInternals.haltCause(node).filter(cause -> halted.add(node)).ifPresent(cause -> {
+            run.count(LifecycleSituation.HALT, true);
+            if (!host.hasExcuse()) {
+                throw new SimulationException("a group halts without a fault: " + host.id() + ": " + cause, cause);
+            }
+            host.halted();
+        });
+    }
+}

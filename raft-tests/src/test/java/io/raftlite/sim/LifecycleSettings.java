@@ -1,0 +1,125 @@
+package io.raftlite.sim;
+
+import io.raftlite.node.storage.MemoryVolume;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a seed chooses for a {@link LifecycleRun}. It switches on only some operations and faults, with random weights, so that
+ * long chains of a few kinds occur. Groce et al.: Swarm Testing, ISSTA 2012.
+ *
+ * @param joiners how many nodes join at the start
+ * @param isPlain whether each node is a {@code RaftNode} without groups
+ * @param names the names of the run-time groups
+ * @param fixedNodes the nodes whose program starts the group {@code fixedName} by itself
+ * @param fixedFromNanos the time from which a new process runs that program
+ * @param hasDatabases whether the state machines keep their state on disk
+ * @param operations each as often as its weight
+ * @param faults each as often as its weight
+ * @param aimed the probability that a fault follows an election, the start of a group, or a request
+ * @param lasting the probability that a fault lasts for several operations
+ * @param lateRequests the probability that a request of an operator is delayed or duplicated
+ * @param oldClients the probability that an operation names no group id, as those of release 1.2
+ * @param isReckless whether disks are also wiped if the cluster then has no majority
+ * @param shortages the probability that a single operation of a disk finds no space or no file descriptor
+ */
+record LifecycleSettings(
+        int founders,
+        int joiners,
+        boolean isPlain,
+        List<String> names,
+        String fixedName,
+        List<String> fixedNodes,
+        long fixedFromNanos,
+        boolean hasDatabases,
+        List<LifecycleOperator.Operation> operations,
+        int operators,
+        long operationPauseNanos,
+        List<LifecycleNemesis.Fault> faults,
+        long faultPauseNanos,
+        long faultsNanos,
+        double aimed,
+        double lasting,
+        double lateRequests,
+        double oldClients,
+        boolean isReckless,
+        long writePauseNanos,
+        Duration electionTimeout,
+        long snapshotBytes,
+        Faults baseline,
+        MemoryVolume.Sizes sizes,
+        SimWorld.Connections connections,
+        long maxThreadNanos,
+        double shortages) {
+    /** The founders come first. There are few ids, so that they are used again. */
+    static final List<String> IDS = List.of("A", "B", "C", "D", "E", "F");
+
+    static final long SECOND = 1_000 * FaultContext.MILLI;
+
+    static LifecycleSettings of(long seed) {
+        Lots random = new Lots(seed, "lifecycle");
+        int founders = random.oneOf(List.of(1, 1, 3, 3, 3, 3, 5, 5));
+        boolean isPlain = random.happens(0.2);
+        boolean hasFixed = !isPlain && random.happens(0.25);
+        List<LifecycleOperator.Operation> operations = some(random, List.of(LifecycleOperator.Operation.values()));
+        if (isPlain) {
+            operations.removeIf(LifecycleOperator.Operation::needsCatalog);
+            operations.add(LifecycleOperator.Operation.REINSTALL_NODE);
+        } else {
+            operations.add(LifecycleOperator.Operation.CREATE);
+        }
+        return new LifecycleSettings(
+                founders,
+                founders == 1 ? (int) random.between(2, 3) : founders == 3 ? random.oneOf(List.of(0, 0, 1, 2)) : 0,
+                isPlain,
+                random.oneOf(List.of(List.of("x"), List.of("x"), List.of("x", "y"), List.of("x", "y", "z"))),
+                random.oneOf(List.of("x", "x", "fixed")),
+                !hasFixed ? List.of() : random.happens(0.4) ? IDS : IDS.subList(0, (int) random.between(1, 3)),
+                random.happens(0.7) ? 0 : random.between(0, 30 * SECOND),
+                random.happens(0.2),
+                operations,
+                (int) random.between(1, 3),
+                random.oneOf(List.of(1L, 4L, 10L)) * SECOND,
+                some(random, List.of(LifecycleNemesis.Fault.values())),
+                random.oneOf(List.of(6L, 15L, 40L)) * SECOND,
+                random.between(60, 150) * SECOND,
+                random.oneOf(List.of(0.0, 0.03, 0.1, 0.3)),
+                random.oneOf(List.of(0.1, 0.3, 0.7)),
+                random.oneOf(List.of(0.0, 0.05, 0.3)),
+                random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.5)),
+                random.happens(0.2),
+                random.oneOf(List.of(1L, 3L, 3L, 12L)) * SECOND,
+                // Most events of an idle cluster are the probes of its links, five in each election timeout.
+                Duration.ofSeconds(random.oneOf(List.of(1, 2, 3, 3, 4, 4, 4, 4))),
+                random.oneOf(List.of(600L, 3_000L, 1_000_000L)),
+                random.happens(0.5) ? Faults.NEARBY : Faults.NONE,
+                new MemoryVolume.Sizes(
+                        random.oneOf(List.of(4_096L, 20_000L)),
+                        random.oneOf(List.of(2_048L, 4_096L, 20_000L)),
+                        random.oneOf(List.of(2_000L, 1_000_000L)),
+                        Duration.ofSeconds(10)),
+                new SimWorld.Connections(
+                        random.oneOf(List.of(4_096, 65_536)),
+                        random.oneOf(List.of(0.0, 0.0, 0.1)),
+                        random.oneOf(List.of(0.0, 0.0, 0.0, 0.002))),
+                random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
+                random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)));
+    }
+
+    /** Returns at least one of the kinds, each one to four times. */
+    private static <T> List<T> some(Lots random, List<T> kinds) {
+        double share = random.oneOf(List.of(0.15, 0.3, 0.6));
+        List<T> chosen = new ArrayList<>(List.of(random.oneOf(kinds)));
+        for (T kind : kinds) {
+            for (long weight = random.happens(share) ? random.between(1, 4) : 0; weight > 0; weight--) {
+                chosen.add(kind);
+            }
+        }
+        return chosen;
+    }
+
+    List<String> founderIds() {
+        return IDS.subList(0, founders);
+    }
+}

@@ -1,0 +1,32 @@
+package io.raftlite.sim;
+
+/** What the runs of the lifecycle count, besides each operation, fault and refusal. A long search must reach all of it. */
+enum LifecycleSituation {
+    WRITE_DURING_FAULTS,
+    READ,
+    GROUP_CREATED,
+    NAME_USED_AGAIN,
+    GROUP_DELETED,
+    COPY_GIVEN_UP,
+    ELECTION,
+    SNAPSHOT_DOWNLOADED,
+    DATABASE_OPENED,
+    FIXED_GROUP_WRITTEN,
+    PLAIN_NODE_WRITTEN,
+    VOTE_OF_DEAD_VOTER_GIVEN_AWAY,
+    REQUEST_TIMED_OUT,
+    REQUEST_EXECUTED_AFTER_ITS_CALLER_GAVE_UP,
+    DELETE_EXECUTED_AT_A_LATER_GROUP,
+    START_REFUSED,
+    HALT,
+    POWER_LOSS,
+    REMOVED_NODE_STARTED,
+    DISK_WIPED,
+    NODE_CALLED_WIPED,
+    SOLE_FOUNDER_CALLED_WIPED,
+    SECOND_LOG,
+    FOUNDER_WIPED_BEFORE_IT_WAS_RECORDED,
+    MAJORITY_LOST,
+    REPAIR,
+    CLUSTER_AT_REST
+}

@@ -1,0 +1,88 @@
+package io.raftlite.sim;
+
+import io.raftlite.Handshake;
+import io.raftlite.http.Links;
+import io.raftlite.http.Security;
+import io.raftlite.node.engine.HeapMonitor;
+import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.node.storage.StorageException;
+import io.undertow.server.HttpHandler;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import okhttp3.Call;
+import okhttp3.Response;
+
+/**
+ * The few places where a whole node meets its machine other than through the JDK: the port, the links, the HTTP client, and the
+ * sizes of its files. {@link EngineClassLoader} redirects calls here as it does to {@link SimJdk}.
+ */
+public final class SimWiring {
+    private SimWiring() {}
+
+    private static LifecycleHost host() {
+        return (LifecycleHost) SimJvm.current().host();
+    }
+
+    /** Replaces {@link HttpServer#requireFree}. */
+    public static void requireFree(String bind, int port) {}
+
+    /** Replaces {@link HttpServer#start}. It returns null, so the node behaves as one in an application's web server. */
+    public static HttpServer start(HttpServer.Settings settings, HttpHandler handler) {
+        host().listen(handler);
+        return null;
+    }
+
+    /** Replaces the constructor of {@link Links}. */
+    public static Links create(String name, Duration electionTimeout, Security security) {
+        return host().createLinks(name, electionTimeout);
+    }
+
+    /** Sends an HTTP request. The engine alone has no HTTP, so there it fails as if its node were down. */
+    public static Response execute(Call request) throws IOException {
+        if (SimJvm.current().host() instanceof LifecycleHost host) {
+            return host.http().execute(host, request);
+        }
+        throw new ConnectException("the simulation has no HTTP");
+    }
+
+    public static GroupsDirectory open(Path data, String name) throws StorageException {
+        return MemoryVolume.openGroups(name, host().sizes());
+    }
+
+    public static DataDirectory open(Path data, Birth birth, String name, long tailBytes) throws StorageException {
+        return MemoryVolume.openPlain(birth, name, host().sizes());
+    }
+
+    /** The heap is that of the whole test. */
+    public static boolean isUsedUp(HeapMonitor heap) {
+        return false;
+    }
+
+    /** Replaces {@code SystemLoad.gcMillis}; a simulated process collects no garbage. */
+    public static long gcMillis() {
+        return 0;
+    }
+
+    /** Replaces {@code SystemLoad.remark}, which describes the real machine. */
+    public static String remark() {
+        return "";
+    }
+
+    /** Replaces {@code InliningLimits.count}, which changes the compiler of the whole test. */
+    public static void count(Executor background) {}
+
+    /** Judges as usual, and shows the checker that the call of a peer has reached a node. */
+    public static Handshake.Verdict judge(Handshake receiver, Handshake sender) {
+        if (SimJvm.current().host() instanceof LifecycleHost host) {
+            host.called(receiver, sender);
+        }
+        return receiver.judge(sender);
+    }
+}

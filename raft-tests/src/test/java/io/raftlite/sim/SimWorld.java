@@ -1,0 +1,28 @@
+package io.raftlite.sim;
+
+import io.raftlite.NodeId;
+
+/** The machines of a run and the network between them, as its sockets see them. */
+interface SimWorld {
+    /**
+     * How the connections of a run behave.
+     *
+     * @param socketBytes how many unread bytes fit into a connection
+     * @param splits the probability that a write to a connection arrives in fragments
+     * @param resets the probability that a connection ends within a write
+     */
+    record Connections(int socketBytes, double splits, double resets) {}
+
+    EventQueue eventQueue();
+
+    SimNetwork network();
+
+    SimMachine host(NodeId id);
+
+    Connections connections();
+
+    /** Returns whether faults may still happen. */
+    boolean hasFaults();
+
+    void count(EngineSituation situation, boolean isReached);
+}
