@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.function.Supplier;
 
 /**
  * Creates, moves and deletes groups, for {@link ClusterAdmin}.
@@ -43,7 +44,8 @@ record GroupChanges(ClientContext cluster) {
         Deadline retries = Deadline.in(cluster.timeout());
         while (true) {
             try {
-                return await(ClientRequest.put(path(name) + "?index=" + read(name).index, body), deadline);
+                return await(
+                        ClientRequest.put(path(name) + "?index=" + read(name, this::anyCatalog).index, body), deadline);
             } catch (RaftClientException failure) {
                 // The node cannot tell this attempt from a late one, because some group was deleted since the read.
                 boolean mayRetry = !(deadline.isOver() && retries.isOver())
@@ -59,13 +61,16 @@ record GroupChanges(ClientContext cluster) {
         JsonObject body = Json.of("from", from);
         body.addProperty("to", to);
         Deadline deadline = Deadline.in(wait);
-        return await(ClientRequest.post(read(name).pathWithId(), body).repeatable(), deadline);
+        return await(
+                ClientRequest.post(read(name, this::anyCatalog).pathWithId(), body)
+                        .repeatable(),
+                deadline);
     }
 
     /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
     boolean delete(String name, boolean mustExist, Duration wait) {
         Deadline deadline = Deadline.in(wait);
-        Target target = read(name);
+        Target target = read(name, this::newestCatalog);
         if (mustExist && target.id.isEmpty() && !target.hasLeftovers) {
             throw new Refused(
                     "there is no group " + name + " that was created at run time; nothing was deleted",
@@ -75,7 +80,8 @@ record GroupChanges(ClientContext cluster) {
         return await(ClientRequest.delete(target.pathWithId()), deadline);
     }
 
-    private Target read(String name) {
+    /** @param copy returns a copy of the catalog, for nodes of release 1.2, which have no linearizable read of it */
+    private Target read(String name, Supplier<JsonObject> copy) {
         try {
             JsonObject json = call(ClientRequest.get(path(name)));
             return new Target(
@@ -87,9 +93,18 @@ record GroupChanges(ClientContext cluster) {
             if (!refusal.code().equals("method-not-allowed")) {
                 throw refusal;
             }
-            // A node of release 1.2 has no linearizable read of the catalog.
-            return target(name, new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported));
+            return target(name, copy.get());
         }
+    }
+
+    /** A stale copy does no harm to a create or a move: a node that checks the target refuses them. */
+    private JsonObject anyCatalog() {
+        return call(ClientRequest.get(GroupRequests.OF_CATALOG));
+    }
+
+    /** Asks all nodes, because a delete with a stale id would be done without having deleted anything. */
+    private JsonObject newestCatalog() {
+        return new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported);
     }
 
     private static Target target(String name, JsonObject catalog) {

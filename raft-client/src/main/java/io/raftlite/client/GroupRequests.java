@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /** Lists groups, for {@link ClusterAdmin}. */
 record GroupRequests(ClientContext cluster) {
     static final String OF_NODE = "/groups";
+    static final String OF_CATALOG = "/api/v1/groups";
 
-    private static final String OF_CATALOG = "/api/v1/groups";
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
 
     /** Limits node discovery: the first round asks the endpoints, each later one the nodes that responses name. */

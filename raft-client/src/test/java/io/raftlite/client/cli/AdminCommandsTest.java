@@ -357,6 +357,18 @@ class AdminCommandsTest {
         assertThat(requestsForOrders()).containsExactly("GET", "DELETE?id=first");
     }
 
+    /** The replacement of a dead node moves each of its groups, and must not wait for that node each time. */
+    @Test
+    void a_move_at_a_node_of_release_1_2_asks_no_other_node_for_the_id() {
+        node.on(ORDERS, problem(405, "method-not-allowed", "not-applied", false), done(true));
+        node.on("/api/v1/groups", new FakeNode.Response(200, "{\"groups\":[{\"name\":\"orders\",\"id\":\"first\"}]}"));
+
+        assertThat(run("groups", "move", "orders", "A", "D")).isEqualTo(0);
+
+        assertThat(requestsForOrders()).containsExactly("GET", "POST?id=first");
+        assertThat(node.received("/groups")).isEmpty();
+    }
+
     private FakeNode.Response inGroup(String group, FakeNode.Response members) {
         String address = "\"url\":\"" + node.url() + "/groups/" + group + "\"";
         return new FakeNode.Response(200, members.body().replaceAll("\"url\":\"[^\"]*\"", address));
