@@ -3,7 +3,7 @@ package io.raftlite;
 import io.raftlite.Message.VoteRequest;
 import io.raftlite.Message.VoteResponse;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * The candidate role: asks for votes to become the leader of its term. Raft paper §5.2.
@@ -16,7 +16,9 @@ import java.util.TreeSet;
  * a new candidacy.
  */
 final class Candidate extends Role {
-    private final TreeSet<NodeId> granted = new TreeSet<>();
+    /** The incarnation of each server that has granted its vote. */
+    private final TreeMap<NodeId, Long> granted = new TreeMap<>();
+
     private final long firstNonce;
     private final boolean transfer;
     private boolean isVoteDurable;
@@ -31,7 +33,7 @@ final class Candidate extends Role {
 
     Candidate(Server server, Candidate other) {
         super(server);
-        this.granted.addAll(other.granted);
+        this.granted.putAll(other.granted);
         this.firstNonce = other.firstNonce;
         this.transfer = other.transfer;
         this.isVoteDurable = other.isVoteDurable;
@@ -46,7 +48,7 @@ final class Candidate extends Role {
     @Override
     void hash(StateHash hash, long now) {
         hash.add(3).add(firstNonce).add(transfer).add(isVoteDurable).add(isVoteDurable ? deadlineNanos - now : 0);
-        granted.forEach(hash::add);
+        granted.forEach((voter, incarnation) -> hash.add(voter).add(incarnation));
     }
 
     @Override
@@ -85,7 +87,7 @@ final class Candidate extends Role {
         if (!isVoteDurable && server.outbox().isTermDurable()) {
             isVoteDurable = true;
             deadlineNanos = server.now() + server.drawElectionTimeout() + server.slowWriteNanos();
-            grantedBy(server.self());
+            grantedBy(server.self(), server.config().incarnation());
         }
     }
 
@@ -99,13 +101,13 @@ final class Candidate extends Role {
         NodeId from = envelope.from();
         server.logger().info(ServerLogger.Tag.VOTE, "{} {} its vote", from, response.granted() ? "gives" : "refuses");
         if (response.granted()) {
-            grantedBy(from);
+            grantedBy(from, envelope.incarnation());
         }
     }
 
-    private void grantedBy(NodeId voter) {
-        granted.add(voter);
-        if (isVoteDurable && server.quorum().isHeldBy(granted::contains)) {
+    private void grantedBy(NodeId voter, long incarnation) {
+        granted.put(voter, incarnation);
+        if (isVoteDurable && server.quorum().isHeldBy(granted::containsKey)) {
             server.becomeLeader(granted);
         }
     }
@@ -116,7 +118,8 @@ final class Candidate extends Role {
             return;
         }
         if (server.eligibility().mayCampaign(now)) {
-            server.becomePreCandidate("no majority of votes in term " + server.term() + ", only from " + granted);
+            server.becomePreCandidate(
+                    "no majority of votes in term " + server.term() + ", only from " + granted.keySet());
         } else {
             server.becomeFollower(server.term(), NodeId.NONE, "may not stand at present");
         }

@@ -118,6 +118,12 @@ public record Configuration(List<Member> members, List<NodeId> outgoing, long re
         return find(members, id);
     }
 
+    /** Returns the recorded incarnation of {@code id}; 0 if it has none, or is no member. */
+    long incarnationOf(NodeId id) {
+        Member member = find(members, id).orElse(null);
+        return member == null ? 0 : member.incarnation();
+    }
+
     private static Optional<Member> find(List<Member> members, NodeId id) {
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).id().equals(id)) {

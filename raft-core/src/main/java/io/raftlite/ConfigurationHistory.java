@@ -20,7 +20,12 @@ import java.util.List;
  */
 final class ConfigurationHistory {
     /** A configuration, and the index of its entry. */
-    record At(long index, Configuration configuration) {}
+    record At(long index, Configuration configuration) {
+        /** Returns whether these are the members that a founder is started with. A recovery sets members without an entry too. */
+        boolean isInitial() {
+            return index == 0 && configuration.recoveries() == 0;
+        }
+    }
 
     // The first element is the configuration at the base of the log, so the list is never empty.
     private final List<At> stack = new ArrayList<>();
@@ -62,6 +67,15 @@ final class ConfigurationHistory {
             position--;
         }
         return stack.get(position);
+    }
+
+    /** Returns the index of the oldest configuration with a log id; there must be one. */
+    long firstWithLogId() {
+        return stack.stream()
+                .filter(at -> at.configuration.logId() != LogId.NONE)
+                .findFirst()
+                .orElseThrow()
+                .index;
     }
 
     long countAfter(long index) {

@@ -54,20 +54,54 @@ final class ElectionEligibility {
                 || (latest > server.commitIndex() && votesIn(configurations.at(latest - 1)));
     }
 
-    /**
-     * Returns whether this incarnation of the server is a voter in a configuration. An earlier incarnation with the
-     * same id may have voted in any term, and this one would vote again. The first configuration records no
-     * incarnations. A server that has joined with the id of a founding member may get that configuration with a
-     * snapshot, and could then elect itself beside the real leader.
-     */
     private boolean votesIn(ConfigurationHistory.At at) {
+        return at.configuration().isVoter(server.self()) && isMemberIn(at);
+    }
+
+    /**
+     * Returns whether a configuration means this incarnation of the server. An earlier one with the same id may have voted in any
+     * term, and this one would vote again. A member without a recorded incarnation is a founder, or a survivor of a recovery. A
+     * server that has joined with the id of a founder gets such configurations when it replays the log.
+     */
+    private boolean isMemberIn(ConfigurationHistory.At at) {
         Configuration configuration = at.configuration();
-        return !(server.config().joined() && at.index() == 0)
-                && configuration.isVoter(server.self())
-                && configuration
-                        .member(server.self())
-                        .filter(member -> member.admits(server.config().incarnation()))
-                        .isPresent();
+        if (!configuration.contains(server.self())) {
+            return false;
+        }
+        if (at.isInitial() && !server.founding().isAllowed()) {
+            return false;
+        }
+        long recorded = configuration.incarnationOf(server.self());
+        return recorded == server.config().incarnation()
+                || (recorded == 0 && (!server.config().joined() || configuration.recoveries() > 0));
+    }
+
+    /**
+     * Returns whether a candidate may count on the vote of this server. A server that has joined is promoted with its incarnation,
+     * so a candidate that has recorded none means an earlier member with the same id:
+     *
+     * <pre>
+     *   C      {A B C}                        was down since the group was created
+     *   B, D   {A B C} {B C D} {B C D} + A    are down; A has deleted its data, and joins again
+     *   A      empty                          its vote would make C the leader of {A B C}
+     * </pre>
+     */
+    boolean mayVoteFor(Envelope candidate, EntryId lastLog) {
+        ConfigurationHistory.At latest = server.configurations().latest();
+        if (isMemberIn(latest)) {
+            return true;
+        }
+        if (latest.isInitial()
+                && !server.founding().isAllowed()
+                && lastLog.index() <= server.log().base().index()) {
+            return false;
+        }
+        return !server.config().joined()
+                || candidate
+                        .handshake()
+                        .map(sender ->
+                                sender.peerIncarnation() == server.config().incarnation())
+                        .orElse(true);
     }
 
     /** Records that the committed configuration of {@code index} does not have this server. */

@@ -1,20 +1,24 @@
 package io.raftlite;
 
+import java.util.Optional;
+
 /** Creates the envelopes of one server's messages. Each request has its own nonce, which the response repeats. */
 final class EnvelopeFactory {
+    private final Server server;
     private final RaftConfig config;
     private long nonce;
 
     /**
      * @param nonce a random start, so that late responses to requests of an earlier run are not mistaken for new ones
      */
-    EnvelopeFactory(RaftConfig config, long nonce) {
-        this.config = config;
+    EnvelopeFactory(Server server, long nonce) {
+        this.server = server;
+        this.config = server.config();
         this.nonce = nonce;
     }
 
-    EnvelopeFactory copy() {
-        return new EnvelopeFactory(config, nonce);
+    EnvelopeFactory copy(Server copyOfServer) {
+        return new EnvelopeFactory(copyOfServer, nonce);
     }
 
     void hash(StateHash hash) {
@@ -31,7 +35,10 @@ final class EnvelopeFactory {
 
     /** Creates the envelope of a request to {@code peer} in the membership {@code session}. */
     Envelope request(NodeId peer, long session) {
-        return new Envelope(config.cluster(), config.self(), peer, config.incarnation(), session, ++nonce);
+        // The id counts before it is committed: it says which log the entries of this request belong to.
+        Handshake own = server.handshake(peer, server.configuration().logId());
+        return new Envelope(
+                config.cluster(), config.self(), peer, config.incarnation(), session, ++nonce, Optional.of(own));
     }
 
     Envelope response(Envelope request) {

@@ -261,7 +261,8 @@ final class Follower extends Role {
         challenge.on(response);
     }
 
-    private boolean acceptLeader(NodeId from) {
+    private boolean acceptLeader(Envelope request) {
+        NodeId from = request.from();
         if (!leader.isNone() && !leader.equals(from)) {
             server.logger()
                     .recurringWarning(Tag.STATE, from, "ignores {}, which claims to lead the term of {}", from, leader);
@@ -269,6 +270,9 @@ final class Follower extends Role {
         }
         if (leader.isNone()) {
             server.logger().info(Tag.STATE, "follows {}", from);
+        }
+        if (server.founding().yieldTo(request)) {
+            verifiedIndex = 0;
         }
         leader = from;
         lostLeader = NodeId.NONE;
@@ -288,7 +292,7 @@ final class Follower extends Role {
      */
     @Override
     public void on(AppendRequest request) {
-        if (!acceptLeader(request.envelope().from())) {
+        if (!acceptLeader(request.envelope())) {
             return;
         }
         RaftLog log = server.log();
@@ -325,7 +329,7 @@ final class Follower extends Role {
             if (log.term(entry.index()) == entry.term()) {
                 return;
             }
-            server.truncateFrom(entry);
+            server.truncateFrom(entry.index(), "the leader has " + entry);
         }
         server.append(entry);
     }
@@ -333,7 +337,7 @@ final class Follower extends Role {
     @Override
     public void on(Heartbeat heartbeat) {
         NodeId from = heartbeat.envelope().from();
-        if (!acceptLeader(from)) {
+        if (!acceptLeader(heartbeat.envelope())) {
             return;
         }
         server.logger().heartbeat("from", from, contactNanos);
@@ -385,7 +389,7 @@ final class Follower extends Role {
     @Override
     public void on(InstallSnapshot offer) {
         NodeId from = offer.envelope().from();
-        if (!acceptLeader(from)) {
+        if (!acceptLeader(offer.envelope())) {
             return;
         }
         SnapshotMeta snapshot = offer.snapshot();
@@ -415,7 +419,7 @@ final class Follower extends Role {
     /** Starts an election at once, without a pre-vote: the others still hear the leader, and would refuse one. */
     @Override
     public void on(TimeoutNow order) {
-        if (acceptLeader(order.envelope().from()) && server.eligibility().canCampaign(server.now())) {
+        if (acceptLeader(order.envelope()) && server.eligibility().canCampaign(server.now())) {
             server.becomeCandidate(true, leader + " hands over");
         }
     }

@@ -1,9 +1,9 @@
 package io.raftlite;
 
 /**
- * What a server reports to a peer about its incarnation and its log, so that the peer can {@linkplain #judge judge} its
- * requests before they reach {@link Raft#receive}. The protocol takes equal indexes and terms for equal entries, which
- * holds only within one log:
+ * What a server reports to a peer about its incarnation and its log, in the {@link Envelope} of each request.
+ * {@link Raft#receive} {@linkplain #judge judges} the request by it; a transport may do so earlier, to tell the sender why it is
+ * refused. The protocol takes equal indexes and terms for equal entries, which holds only within one log:
  *
  * <pre>
  *   A, B   1 1 1 1 1   lost their disks, founded the cluster again, and count from term 1
@@ -12,7 +12,8 @@ package io.raftlite;
  *
  * @param incarnation the server's own incarnation
  * @param peerIncarnation the incarnation to which its configuration binds the peer; 0 for none
- * @param logId its {@link Status#logId}; 0 if it knows none, or its release sends none
+ * @param logId the id of its log; 0 if it knows none, or its release sends none. A receiver judges by its committed id,
+ *     {@link Status#logId}. A sender may also name one that is not committed yet
  * @param configurationIndex the index of its newest configuration; 0 if it sends none
  */
 public record Handshake(long incarnation, long peerIncarnation, long logId, long configurationIndex) {
@@ -32,17 +33,18 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
         /** The requests are refused: the receiver has recorded another incarnation of the sender. */
         SENDER_WIPED;
 
-        /** Returns whether a request may be passed to the protocol. */
-        public boolean allows(Message request) {
-            return this == ADMITTED || (this == PRE_VOTES_ONLY && request instanceof Message.PreVoteRequest);
+        /** Returns whether a message may be passed to the protocol. A response may: its request was admitted. */
+        public boolean allows(Message message) {
+            return this == ADMITTED
+                    || !message.isRequest()
+                    || (this == PRE_VOTES_ONLY && message instanceof Message.PreVoteRequest);
         }
     }
 
     /** Returns the handshake that a server with this status and incarnation sends to {@code peer}. */
     public static Handshake of(Status status, long incarnation, NodeId peer) {
-        long bound =
-                status.configuration().member(peer).map(Member::incarnation).orElse(0L);
-        return new Handshake(incarnation, bound, status.logId(), status.configurationIndex());
+        return new Handshake(
+                incarnation, status.configuration().incarnationOf(peer), status.logId(), status.configurationIndex());
     }
 
     /** Judges the requests of a sender. This handshake is the receiver's, for that sender. */
@@ -51,7 +53,7 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
         if (!isSameLog && logId != LogId.NONE && sender.logId != LogId.NONE) {
             return Verdict.OTHER_LOG;
         }
-        if (sender.peerIncarnation != 0 && sender.peerIncarnation != incarnation) {
+        if (isCalledWipedBy(sender)) {
             return Verdict.RECEIVER_WIPED;
         }
         // A sender with a newer configuration may have been removed and added again with its present incarnation since
@@ -61,6 +63,11 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
             return Verdict.SENDER_WIPED;
         }
         return isSameLog || logId == LogId.NONE ? Verdict.ADMITTED : Verdict.PRE_VOTES_ONLY;
+    }
+
+    /** Returns whether a sender has recorded another incarnation of this server, in whichever log. */
+    public boolean isCalledWipedBy(Handshake sender) {
+        return sender.peerIncarnation != 0 && sender.peerIncarnation != incarnation;
     }
 
     /**

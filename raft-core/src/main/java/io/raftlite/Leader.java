@@ -11,6 +11,7 @@ import io.raftlite.Message.TimeoutNow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -128,16 +129,17 @@ final class Leader extends Role {
     }
 
     /**
-     * Announces the election, and appends an entry of this term, which lets entries of earlier terms be committed.
-     * After a recovery from a lost quorum, more no-op entries fill the indexes that the lost members may have used.
+     * Announces the election, and appends an entry of this term, which lets entries of earlier terms be committed:
+     * a no-op, or the id of a new log. After a recovery from a lost quorum, more no-op entries fill the indexes that the lost members may have used.
      */
-    void begin(Iterable<NodeId> voters) {
-        for (NodeId voter : voters) {
+    void begin(SortedMap<NodeId, Long> voters) {
+        for (NodeId voter : voters.keySet()) {
             replication.find(voter).ifPresent(peer -> peer.voted(sinceNanos));
         }
-        do {
+        membership.appendLogId(voters);
+        while (server.log().lastIndex() < Math.max(noOpIndex, server.unusedUpTo())) {
             server.append(Entry.of(server.nextId(), logTimeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0)));
-        } while (server.log().lastIndex() < server.unusedUpTo());
+        }
         heartbeat(sinceNanos);
     }
 
@@ -325,6 +327,13 @@ final class Leader extends Role {
     void propose(long firstRequest, List<Proposal> commands) {
         if (!transferTarget().isNone() && !commands.isEmpty()) {
             server.fail(firstRequest, commands.size(), new RaftException.NotLeader(transferTarget()));
+            return;
+        }
+        if (server.founding().isInProgress() && !commands.isEmpty()) {
+            server.fail(
+                    firstRequest,
+                    commands.size(),
+                    new RaftException.Overloaded("the id of this new log is not committed yet; try again shortly"));
             return;
         }
         proposals.propose(firstRequest, commands, logTimeMillis());

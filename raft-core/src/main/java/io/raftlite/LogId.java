@@ -6,10 +6,10 @@ import java.util.List;
  * Computes the identity of a log. A cluster that is founded again with the same settings has the same cluster id, and counts
  * the same terms and indexes again. But its disks have new random incarnations, so the id is a hash of those.
  *
- * <p>The first configuration that records incarnations of members has the <em>original</em> id, which is odd. Release
- * 1.1 writes no id, and drops it from its snapshots and from the configurations that it makes. Every server gives such
- * a configuration the same <em>derived</em> id, which is even. So one log has one original id at most, but may have
- * several derived ones.
+ * <p>The first entry of a log is a configuration with its <em>original</em> id, which is odd; {@link Founding} says why. Release
+ * 1.1 wrote no id, and dropped it from its snapshots and from the configurations that it made. Every server gives such a
+ * configuration the same <em>derived</em> id, which is even. So one log has one original id at most, but may have several
+ * derived ones.
  */
 final class LogId {
     /** The id of a log in which no incarnation is recorded. */
@@ -17,9 +17,10 @@ final class LogId {
 
     private LogId() {}
 
-    static long original(List<Member> members) {
+    /** Returns the id that the leader of {@code term} proposes. With the term, no two entries propose the same one. */
+    static long original(List<Member> members, long term) {
         long derived = derived(members);
-        return derived == NONE ? NONE : derived | 1;
+        return derived == NONE ? NONE : (new StateHash().add(derived).add(term).value() & EntryId.MAX) | 1;
     }
 
     static long derived(List<Member> members) {
@@ -36,5 +37,10 @@ final class LogId {
 
     static boolean isOriginal(long id) {
         return (id & 1) == 1;
+    }
+
+    /** Returns whether two ids cannot be in one log. */
+    static boolean conflict(long one, long other) {
+        return one != other && isOriginal(one) && isOriginal(other);
     }
 }

@@ -2,7 +2,9 @@ package io.raftlite;
 
 import io.raftlite.RaftException.Rejected.Reason;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 
 /**
@@ -36,6 +38,28 @@ final class MembershipChanger {
         this.sinceNanos = sinceNanos;
         this.bindAtNanos = sinceNanos + server.electionTimeoutNanos();
         this.peers = peers;
+    }
+
+    /**
+     * Gives an id to a log that has none; see {@link Founding}. That entry need not wait for a commit, because the voters stay the
+     * same. It records the incarnations of the majority that has elected this leader, so servers with other disks can never
+     * form a quorum of it, as when they replay the log.
+     */
+    void appendLogId(SortedMap<NodeId, Long> voters) {
+        if (hasLogId()) {
+            return;
+        }
+        Configuration next = server.configuration();
+        for (Map.Entry<NodeId, Long> voter : voters.entrySet()) {
+            Optional<Member> member = next.member(voter.getKey());
+            if (member.isPresent()) {
+                next = next.with(member.get().boundTo(voter.getValue()));
+            }
+        }
+        // Servers without incarnations have nothing to make an id from.
+        if (next.logId() != LogId.NONE) {
+            append(next);
+        }
     }
 
     /** Begins a change, or refuses it with the reason. */
@@ -101,7 +125,7 @@ final class MembershipChanger {
     }
 
     private void append(Configuration next) {
-        Configuration configuration = hasLogId() ? next : next.withLogId(LogId.original(next.members()));
+        Configuration configuration = hasLogId() ? next : next.withLogId(LogId.original(next.members(), server.term()));
         server.append(Entry.of(
                 server.nextId(), server.log().lastTimeMillis(), Entry.Type.CONFIGURATION, configuration.encode()));
     }
@@ -214,8 +238,8 @@ final class MembershipChanger {
 
     /**
      * Records the incarnations with which members have responded. It waits until all have responded, or for an election
-     * timeout, so that a new cluster needs one entry for this, and not one for each member. It does not wait once a log
-     * without an id has commands: nothing would distinguish them from those of another log.
+     * timeout, so that a new cluster needs one entry for this, and not one for each member. It does not wait once there
+     * are commands, which such a member may acknowledge.
      *
      * <p>Until a voter's incarnation is recorded, its first start cannot be distinguished from a restart with a lost
      * disk. In this time a lost disk violates the assumptions of the protocol, as in Raft in general: the server may
@@ -246,7 +270,8 @@ final class MembershipChanger {
             all &= bound.incarnation() != 0;
             next = bound.equals(member) ? next : next.with(bound);
         }
-        boolean isUrgent = !hasLogId() && server.log().lastIndex() > noOpIndex;
+        boolean isUrgent = server.log().lastIndex()
+                > Math.max(noOpIndex, server.configurations().latest().index());
         return all || isUrgent || now >= bindAtNanos ? next : current;
     }
 

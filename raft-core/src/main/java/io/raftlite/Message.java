@@ -16,6 +16,17 @@ public sealed interface Message {
     /** Returns the sender's term; in a {@link PreVoteRequest} the term in which it would run for leader. */
     long term();
 
+    /** Returns whether this message begins an exchange; every other one is the response to a request. */
+    default boolean isRequest() {
+        return this instanceof AppendRequest
+                || this instanceof Heartbeat
+                || this instanceof ReadIndexRequest
+                || this instanceof PreVoteRequest
+                || this instanceof VoteRequest
+                || this instanceof InstallSnapshot
+                || this instanceof TimeoutNow;
+    }
+
     /** Calls the method of {@code handler} for this kind of message. */
     void dispatch(Handler handler);
 

@@ -68,6 +68,14 @@ public final class Raft {
         server.limitPriority(limit);
     }
 
+    /**
+     * Sets whether this founding member may found a log; by default it may. Forbid it when its cluster is known to have a log
+     * already. Until it has received that log, it then starts no election, and votes for no candidate with an empty log.
+     */
+    public void allowFounding(boolean isAllowed) {
+        server.founding().allow(isAllowed);
+    }
+
     /** Changes {@link RaftConfig#logCacheBytes}. */
     public void limitCache(long bytes) {
         server.log().limitCache(bytes);
@@ -81,14 +89,18 @@ public final class Raft {
         return hash.value();
     }
 
-    /** Handles a message. Messages for another server or from another cluster are dropped. */
+    /**
+     * Handles a message. Messages for another server or from another cluster are dropped, and so are requests that their
+     * {@linkplain Envelope#handshake handshake} does not admit.
+     */
     public void receive(Message message) {
         Envelope envelope = message.envelope();
         if (halted == null
                 && envelope.cluster().equals(config.cluster())
                 && envelope.to().equals(config.self())
                 && !envelope.from().equals(config.self())
-                && (acceptsAnyIncarnation(message) || !server.hasWrongIncarnation(envelope))) {
+                && (acceptsAnyIncarnation(message) || !server.hasWrongIncarnation(envelope))
+                && server.founding().admits(message)) {
             server.receive(message);
         }
     }
@@ -343,10 +355,16 @@ public final class Raft {
                 server.takeResults());
     }
 
-    /** Returns whether this server leads, as far as it knows, and is not transferring leadership. */
+    /** Returns whether this server leads, as far as it knows, and neither transfers leadership nor {@link #isFounding}. */
     public boolean takesProposals() {
         return server.roleName() == Status.RoleName.LEADER
-                && server.role().transferTarget().isNone();
+                && server.role().transferTarget().isNone()
+                && !isFounding();
+    }
+
+    /** Returns whether this server leads a new log whose id is not committed yet. It refuses proposals as overloaded until then. */
+    public boolean isFounding() {
+        return server.roleName() == Status.RoleName.LEADER && server.founding().isInProgress();
     }
 
     /** Returns whether this server leads in {@code term}, as far as it knows. */

@@ -4,6 +4,7 @@ import io.raftlite.ServerLogger.Tag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,7 @@ final class Server {
     private final TermFilter termFilter = new TermFilter(this);
     private final EnvelopeFactory envelopes;
     private final Voting voting;
+    private final Founding founding;
     private final ElectionEligibility eligibility;
     private final Quiescence quiescence;
     private final Invariants invariants = new Invariants(this);
@@ -56,12 +58,13 @@ final class Server {
         this.proposals = new ProposalTracker();
         this.random = new SeededRandom(config.seed(), config.self());
         this.voting = new Voting(this);
+        this.founding = new Founding(this);
         this.eligibility = new ElectionEligibility(this);
         this.quiescence = new Quiescence(this);
         this.snapshots = new SnapshotTracker(this, recovered.base());
         this.term = recovered.hardState().term();
         this.votedFor = recovered.hardState().votedFor();
-        this.envelopes = new EnvelopeFactory(config, random.below(1L << 40));
+        this.envelopes = new EnvelopeFactory(this, random.below(1L << 40));
         this.role = new Follower(this, NodeId.NONE);
         Checks.check(term >= log.lastId().term(), "the term is at least that of the last entry", recovered.hardState());
         if (config.leaseReads() && term > 0) {
@@ -109,12 +112,13 @@ final class Server {
         this.results.addAll(other.results);
         this.term = other.term;
         this.votedFor = other.votedFor;
-        this.envelopes = other.envelopes.copy();
+        this.envelopes = other.envelopes.copy(this);
         this.loadId = other.loadId;
         this.lastWriteNanos = other.lastWriteNanos;
         this.unusedUpTo = other.unusedUpTo;
         this.priorityLimit = other.priorityLimit;
         this.voting = other.voting.copy(this);
+        this.founding = other.founding.copy(this);
         this.eligibility = other.eligibility.copy(this);
         this.quiescence = other.quiescence.copy(this);
         this.snapshots = other.snapshots.copy(this);
@@ -129,7 +133,7 @@ final class Server {
         long now = now();
         envelopes.hash(hash);
         hash.add(term).add(votedFor).add(loadId).add(lastWriteNanos).add(eligibility.isParked());
-        hash.add(priorityLimit).add(loads.size());
+        hash.add(priorityLimit).add(founding.isAllowed()).add(loads.size());
         loads.forEach(load -> hash.add(load.id()).add(load.from()));
         hash.add(results.size());
         configurations.hash(hash);
@@ -272,10 +276,11 @@ final class Server {
         candidate.begin();
     }
 
-    void becomeLeader(Iterable<NodeId> voters) {
+    /** @param voters the incarnation of each server that has voted for this one */
+    void becomeLeader(SortedMap<NodeId, Long> voters) {
         Leader leader = new Leader(this);
         role = leader;
-        logger.info(Tag.STATE, "became leader lastLog={}: votes from {}", log.lastId(), voters);
+        logger.info(Tag.STATE, "became leader lastLog={}: votes from {}", log.lastId(), voters.keySet());
         leader.begin(voters);
     }
 
@@ -353,17 +358,12 @@ final class Server {
         return new EntryId(log.lastIndex() + 1, term);
     }
 
-    /** Drops the tail of the log from {@code conflicting} on, where the leader has another entry. */
-    void truncateFrom(Entry conflicting) {
-        logger.info(
-                Tag.REPLICATE,
-                "truncates from index={} of {}: the leader has {}",
-                conflicting.index(),
-                log.lastId(),
-                conflicting);
-        log.truncateFrom(conflicting.index());
-        writes.truncateFrom(conflicting.index());
-        if (configurations.truncateFrom(conflicting.index())) {
+    /** Drops the tail of the log from {@code index} on, which the leader does not have. */
+    void truncateFrom(long index, String reason) {
+        logger.info(Tag.REPLICATE, "truncates from index={} of {}: {}", index, log.lastId(), reason);
+        log.truncateFrom(index);
+        writes.truncateFrom(index);
+        if (configurations.truncateFrom(index)) {
             configurationChanged();
         }
     }
@@ -405,6 +405,15 @@ final class Server {
     boolean hasWrongIncarnation(Envelope envelope) {
         Member member = configuration().member(envelope.from()).orElse(null);
         return member != null && !member.admits(envelope.incarnation());
+    }
+
+    /** Returns this server's handshake for a peer, with this log id. */
+    Handshake handshake(NodeId peer, long logId) {
+        return new Handshake(
+                config.incarnation(),
+                configuration().incarnationOf(peer),
+                logId,
+                configurations.latest().index());
     }
 
     /** Draws a time of one to two election timeouts, and up to two more with a lower priority. */
@@ -497,6 +506,10 @@ final class Server {
         return voting;
     }
 
+    Founding founding() {
+        return founding;
+    }
+
     ElectionEligibility eligibility() {
         return eligibility;
     }
@@ -545,7 +558,7 @@ final class Server {
                 leaderContactAgeNanos(),
                 role.peers(quiescence.lastAwakeNanos(now())),
                 quiescence.isQuiescent(),
-                configurations.at(commitIndex()).configuration().logId());
+                founding.committedId());
     }
 
     private long leaderContactAgeNanos() {

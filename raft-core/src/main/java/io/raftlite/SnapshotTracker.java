@@ -150,7 +150,13 @@ final class SnapshotTracker {
         }
         fetching = Optional.empty();
         RaftLog log = server.log();
-        if (snapshot.index() <= server.commitIndex() || log.matches(snapshot.last()) || isInstalling()) {
+        // During the download, this server may have followed the leader of another log.
+        boolean isOfOtherLog = LogId.conflict(
+                snapshot.configuration().logId(), server.configuration().logId());
+        if (isOfOtherLog
+                || snapshot.index() <= server.commitIndex()
+                || log.matches(snapshot.last())
+                || isInstalling()) {
             return false;
         }
         server.logger().info(Tag.SNAPSHOT, "installs the snapshot {} in place of log {}", snapshot.last(), log);

@@ -118,6 +118,8 @@ final class Voting {
                 votedFor.equals(candidate) && votedInTerm == server.term() && votedForIncarnation == incarnation;
         if (!votedFor.isNone() && !isRepeated) {
             refuse(request, "voted for " + votedFor);
+        } else if (!server.eligibility().mayVoteFor(request.envelope(), request.lastLog())) {
+            refuse(request, "it would found another log, or counts on an earlier member with our id");
         } else if (!request.lastLog().isAtLeastAsUpToDateAs(ours)) {
             refuse(request, "its log ends at " + request.lastLog() + ", ours at " + ours);
         } else {
@@ -165,6 +167,7 @@ final class Voting {
         NodeId sender = request.envelope().from();
         boolean granted = request.term() > server.term()
                 && (request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now))
+                && server.eligibility().mayVoteFor(request.envelope(), request.lastLog())
                 && server.outbox().isTermDurable()
                 && !sticksToLeader(sender, now);
         server.logger()

@@ -45,7 +45,7 @@
  *   Membership    {@link MembershipChanger}, {@link CatchUpTracker}, {@link ConfigurationHistory}, {@link Quorum}
  *   Snapshots     {@link SnapshotTracker}; {@link Replication} offers them to peers
  *   Leadership    {@link ElectionEligibility}, {@link LeadershipTransfer}, {@link LeaderChallenge}
- *   Identity      {@link Handshake} and {@link LogId} keep wiped disks and other logs out
+ *   Identity      {@link Founding}, {@link Handshake} and {@link LogId} keep wiped disks and other logs out
  *   Idle groups   {@link Quiescence}
  * </pre>
  */

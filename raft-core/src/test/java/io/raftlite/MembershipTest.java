@@ -350,7 +350,7 @@ class MembershipTest {
         commit(leader, 1);
 
         heard(leader, B, 6);
-        assertThat(leader.status().configurationIndex()).isZero();
+        assertThat(leader.status().configurationIndex()).isEqualTo(1);
         heard(leader, C, 7);
 
         assertThat(leader.status().configurationIndex()).isEqualTo(2);

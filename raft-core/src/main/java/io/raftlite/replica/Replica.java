@@ -221,6 +221,11 @@ public final class Replica {
         calls.run(() -> raft.limitCache(bytes));
     }
 
+    /** See {@link Raft#allowFounding}. */
+    public void allowFounding(boolean isAllowed) {
+        calls.run(() -> raft.allowFounding(isAllowed));
+    }
+
     /**
      * Sets whether the log may grow without a snapshot, for a limited time in which the state is about to be replaced. A snapshot
      * that is requested, or that a database needs, is still taken.
@@ -304,7 +309,7 @@ public final class Replica {
         if (payload.hasRemaining()) {
             payload.putLong(0, owner);
         }
-        ifAccepted(future, () -> proposals.add(new Proposal(Entry.Type.REGISTER, payload), future));
+        ifAccepted(future, () -> submissions.submit(new Proposal(Entry.Type.REGISTER, payload), future));
     }
 
     /**

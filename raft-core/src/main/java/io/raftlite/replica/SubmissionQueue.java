@@ -22,6 +22,8 @@ import java.util.function.Supplier;
  * could be committed sooner. Nothing is decided about a command before it leaves the queue, so its precondition and
  * {@link StateMachine#validate} run once, immediately before it gets its position in the log.
  *
+ * <p>In a new log, every command waits until the id of the log is committed.
+ *
  * <p>A retry whose key is in the log delays no other command: it never becomes an entry, and waits for its result like
  * a read.
  */
@@ -37,7 +39,7 @@ final class SubmissionQueue {
             Supplier<Optional<RaftException>> precondition,
             CompletableFuture<Applied> result) {}
 
-    private record Waiting(Submission submission, int bytes, long deadlineNanos) {}
+    private record Waiting(Runnable decide, CompletableFuture<Applied> result, int bytes, long deadlineNanos) {}
 
     private final RaftConfig config;
     private final Raft raft;
@@ -77,27 +79,43 @@ final class SubmissionQueue {
     void submit(Submission submission) {
         Sender sender = submission.sender.get();
         boolean canDecide = !(sender.origin() instanceof Origin.Keyed) || keys.knowsAllKeys();
-        if (canDecide && waiting.isEmpty()) {
+        if (canDecide && isOpen()) {
             decide(submission, sender);
-            return;
+        } else {
+            hold(() -> decide(submission, submission.sender.get()), submission.result, submission.command.remaining());
         }
-        int bytes = submission.command.remaining() + Entry.OVERHEAD_BYTES;
+    }
+
+    /** Submits an entry that is no command of the state machine. */
+    void submit(Proposal proposal, CompletableFuture<Applied> result) {
+        if (isOpen()) {
+            proposals.add(proposal, result);
+        } else {
+            hold(() -> proposals.add(proposal, result), result, proposal.payloadBytes());
+        }
+    }
+
+    private boolean isOpen() {
+        return waiting.isEmpty() && !raft.isFounding();
+    }
+
+    private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes) {
+        int bytes = payloadBytes + Entry.OVERHEAD_BYTES;
         if (!waiting.isEmpty() && waitingBytes + bytes > config.maxPendingBytes()) {
             completions.fail(
-                    submission.result,
+                    result,
                     new RaftException.Overloaded(waitingBytes
                             + " bytes of commands wait for the new leader, the limit is " + config.maxPendingBytes()));
             return;
         }
-        waiting.add(new Waiting(submission, bytes, newDeadlineNanos()));
+        waiting.add(new Waiting(decide, result, bytes, newDeadlineNanos()));
         waitingBytes += bytes;
     }
 
     /** Proposes or refuses the waiting commands, as far as that is possible now. */
     void resume() {
-        while (!waiting.isEmpty() && keys.knowsAllKeys()) {
-            Submission next = removeFirst();
-            decide(next, next.sender.get());
+        while (!waiting.isEmpty() && keys.knowsAllKeys() && !raft.isFounding()) {
+            removeFirst().decide.run();
         }
     }
 
@@ -121,16 +139,16 @@ final class SubmissionQueue {
     /** Removes all waiting commands, and returns their futures. */
     List<CompletableFuture<Applied>> removeAll() {
         List<CompletableFuture<Applied>> all =
-                waiting.stream().map(one -> one.submission.result).toList();
+                waiting.stream().map(Waiting::result).toList();
         waiting.clear();
         waitingBytes = 0;
         return all;
     }
 
-    private Submission removeFirst() {
+    private Waiting removeFirst() {
         Waiting first = waiting.remove();
         waitingBytes -= first.bytes;
-        return first.submission;
+        return first;
     }
 
     private void decide(Submission submission, Sender sender) {

@@ -11,11 +11,13 @@ import java.util.List;
  * other members still run with the old log, and an operator who does not know that changes the members of the new
  * cluster.
  *
- * <p>Each log is a simulation of its own with its own checker, and the two share the network. Nothing but pre-votes may
- * pass between them.
+ * <p>Each log is a simulation of its own, and the two share the network. Only a server without a committed log id may pass from
+ * one to the other. In half of the runs, the old cluster has removed the lost members and added them again, so it calls them while
+ * they found the new one.
  */
 final class MajorityLossPhase {
     private static final Duration SLICE = Duration.ofMillis(20);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
     private static final int ROUNDS = 4;
     private static final long MAX_EVENTS = 40_000;
 
@@ -36,25 +38,42 @@ final class MajorityLossPhase {
             wiped.remove(random.oneOf(wiped));
         }
         List<NodeId> lost = wiped.stream().map(SimServer::id).toList();
+        old.eventQueue().limit(old.events() + MAX_EVENTS);
+        boolean isReadmitted = random.happens(0.5);
+        for (NodeId id : lost) {
+            if (isReadmitted) {
+                change(new ConfigurationChange.Remove(id));
+            }
+        }
         List<SimServer> survivors = new ArrayList<>();
         for (SimServer server : old.servers()) {
-            if (!lost.contains(server.id()) && hasTheLog(server)) {
-                survivors.add(server);
-            } else if (server.isRunning()) {
+            if (server.isRunning() && lost.contains(server.id())) {
                 server.crash();
+            } else if (server.isRunning()) {
+                survivors.add(server);
             }
         }
         if (survivors.isEmpty()) {
             return;
         }
+        for (NodeId id : lost) {
+            if (isReadmitted) {
+                change(new ConfigurationChange.Add(id, id.value(), true));
+            }
+        }
         // Reset the connections: a response returns on the connection of its request, so a wiped server never gets one
         // that was meant for its old disk.
         lost.forEach(id -> survivors.forEach(survivor -> old.network().reset(id, survivor.id())));
         old.coverage().count(Situation.MAJORITY_LOST);
-        old.eventQueue().limit(old.events() + MAX_EVENTS);
+        TwoLogsChecker checker = new TwoLogsChecker();
+        checker.follow(old);
+        checker.follow(fresh);
         old.sharesNetworkWith(fresh);
         fresh.sharesNetworkWith(old);
         wiped.forEach(SimServer::start);
+        if (random.happens(0.7)) {
+            foundWhileOldIsPaused();
+        }
         for (int round = 0; round < ROUNDS; round++) {
             runSlices(random.between(5, 50));
             fresh.leader().ifPresent(leader -> operate(leader, random.oneOf(survivors)));
@@ -62,11 +81,37 @@ final class MajorityLossPhase {
         runSlices(20);
     }
 
-    private boolean hasTheLog(SimServer server) {
-        return server.isRunning()
-                && server.status().logId() != 0
-                && old.configuration().contains(server.id())
-                && !server.hasOtherDiskThan(old.configuration());
+    /** Asks the leader of the old cluster for a change, which may refuse it, and leaves it some time. */
+    private void change(ConfigurationChange.Step step) {
+        for (int slice = 0; slice < 100 && old.leader().isEmpty(); slice++) {
+            old.run(SLICE);
+        }
+        old.leader().ifPresent(leader -> {
+            var unused = leader.change(new ConfigurationChange(List.of(step), 0, false));
+        });
+        old.run(SLICE.multipliedBy(5));
+    }
+
+    /** Stops the time of the old cluster until the new one has a leader, and lets it resume at any event of the first commit. */
+    private void foundWhileOldIsPaused() {
+        long endNanos = fresh.now() + MAX_PAUSE.toNanos();
+        boolean more = true;
+        while (more && fresh.servers().stream().noneMatch(SimServer::isLeader)) {
+            more = fresh.step(endNanos);
+        }
+        for (SimServer server : fresh.servers()) {
+            if (server.isLeader()) {
+                write(server);
+            }
+        }
+        fresh.run(MAX_PAUSE, fresh.events() + random.between(0, 40));
+        old.run(SLICE.multipliedBy(random.between(0, 15)));
+    }
+
+    private void write(SimServer leader) {
+        for (long writes = random.between(1, 60); writes > 0; writes--) {
+            var unused = leader.submit(Registers.add("n", 1));
+        }
     }
 
     /**
@@ -74,9 +119,7 @@ final class MajorityLossPhase {
      * tries to add a member of the old cluster.
      */
     private void operate(SimServer leader, SimServer survivor) {
-        for (long writes = random.between(1, 60); writes > 0; writes--) {
-            var unused = leader.submit(Registers.add("n", 1));
-        }
+        write(leader);
         NodeId id = survivor.id();
         ConfigurationChange.Step step;
         if (random.happens(0.5)) {

@@ -1,5 +1,8 @@
 package io.raftlite.sim;
 
+import static io.raftlite.sim.SimAdmission.Mode.PER_REQUEST;
+import static io.raftlite.sim.SimAdmission.Mode.PER_STREAM;
+
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.replica.StateMachine;
@@ -127,9 +130,12 @@ public final class RandomRun {
         boolean quiesces = new Lots(plan.seed(), "sleep").happens(0.2);
         Lots admission = new Lots(plan.seed(), "admission");
         boolean hasAdmission = admission.happens(0.6);
+        SimAdmission.Mode mode = hasAdmission
+                ? new Lots(plan.seed(), "handshakes").oneOf(List.of(PER_STREAM, PER_STREAM, PER_REQUEST))
+                : SimAdmission.Mode.NONE;
         int size = SIZES[(int) random.between(0, SIZES.length - 1L)];
         Simulation.Builder builder =
-                cluster(plan.seed(), size, leases, quiesces).admission(hasAdmission);
+                cluster(plan.seed(), size, leases, quiesces).admission(mode);
         if (plan.isDurable()) {
             MemoryDirectories directories = new MemoryDirectories();
             Lots machines = new Lots(plan.seed(), "machines");
@@ -143,7 +149,7 @@ public final class RandomRun {
             RegisterWorkload clients = run(world, plan, random, leases, quiesces);
             if (hasAdmission && admission.happens(0.4)) {
                 Simulation fresh = cluster(plan.seed(), size, leases, quiesces)
-                        .admission(true)
+                        .admission(mode)
                         .otherDisks()
                         .build();
                 new MajorityLossPhase(world, fresh, admission).run();

@@ -38,15 +38,28 @@ final class SafetyChecker implements Observer {
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<EntryId, KnownEntry> knownEntries = new HashMap<>();
     private final Map<NodeId, Long> served = new HashMap<>();
+    private boolean isRetired;
 
     SafetyChecker(Map<NodeId, SimServer> servers, CommittedLog committedLog) {
         this.servers = servers;
         this.committedLog = committedLog;
     }
 
+    /** Ends the checks, when the servers may have two logs from now on. */
+    void retire() {
+        isRetired = true;
+    }
+
+    boolean isRetired() {
+        return isRetired;
+    }
+
     /** Checks log matching for each entry that a server writes. */
     @Override
     public void onWrite(NodeId server, SimStorage storage, Ready.Persist persist) {
+        if (isRetired) {
+            return;
+        }
         for (Entry entry : persist.entries()) {
             long previousTerm = storage.term(entry.index() - 1);
             KnownEntry known = knownEntries.putIfAbsent(entry.id(), new KnownEntry(entry, previousTerm));
@@ -59,6 +72,9 @@ final class SafetyChecker implements Observer {
     /** Checks that a snapshot includes only committed entries, and has the configuration in effect there. */
     @Override
     public void onSnapshot(SnapshotMeta snapshot) {
+        if (isRetired) {
+            return;
+        }
         require(
                 committedLog.confirms(snapshot),
                 () -> "a snapshot stands for something else than was committed: " + snapshot);
@@ -66,6 +82,9 @@ final class SafetyChecker implements Observer {
 
     /** Checks that a captured or restored state is the result of the committed commands. */
     void state(SimServer server, long appliedIndex, StateMachine machine) {
+        if (isRetired) {
+            return;
+        }
         require(
                 committedLog.isStateAt(appliedIndex, machine),
                 () -> server.id() + " has another state at index " + appliedIndex
@@ -75,6 +94,9 @@ final class SafetyChecker implements Observer {
     /** Checks election safety, and that no message promises anything that is not durable. */
     @Override
     public void onSend(SimServer from, Message message) {
+        if (isRetired) {
+            return;
+        }
         if (message instanceof Message.PreVoteRequest || message instanceof Message.PreVoteResponse) {
             return;
         }
@@ -116,6 +138,9 @@ final class SafetyChecker implements Observer {
      */
     @Override
     public void onIteration(SimServer server, Status before, Status now) {
+        if (isRetired) {
+            return;
+        }
         require(now.term() >= before.term(), () -> server.id() + " went back from term " + before.term());
         require(now.commitIndex() >= before.commitIndex(), () -> server.id() + " took back what was committed");
         boolean votedBefore = now.term() == before.term() && !before.votedFor().isNone();
@@ -258,6 +283,9 @@ final class SafetyChecker implements Observer {
 
     /** Checks that every server applies the committed commands in order, each once, and with the same result. */
     void applied(SimServer server, long before, long index, ByteBuffer command) {
+        if (isRetired) {
+            return;
+        }
         require(index > before, () -> server.id() + " applied index " + index + " after " + before);
         require(
                 index <= committedLog.lastIndex(),
@@ -278,6 +306,9 @@ final class SafetyChecker implements Observer {
     }
 
     void returned(SimServer server, long index, ByteBuffer result) {
+        if (isRetired) {
+            return;
+        }
         require(
                 committedLog.result(index).filter(result::equals).isPresent(),
                 () -> server.id() + "'s state machine answered otherwise to the command at index " + index
@@ -286,6 +317,9 @@ final class SafetyChecker implements Observer {
 
     /** Checks that an acknowledged command is committed unchanged, and was applied. */
     void acknowledged(Applied applied, ByteBuffer command) {
+        if (isRetired) {
+            return;
+        }
         long index = applied.index();
         require(index <= committedLog.lastIndex(), () -> "index " + index + " was acknowledged, and is not committed");
         Entry entry = committedLog.entry(index);
@@ -302,6 +336,9 @@ final class SafetyChecker implements Observer {
      * has shown before.
      */
     void served(SimServer server, long index) {
+        if (isRetired) {
+            return;
+        }
         require(index <= committedLog.lastIndex(), () -> "a read saw index " + index + ", which is not committed");
         Long before = served.put(server.id(), index);
         require(

@@ -1,48 +1,94 @@
 package io.raftlite.sim;
 
+import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.Message;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.function.Supplier;
 
-/**
- * Admits or refuses requests between simulated servers by the same rule as the real transport. A sender makes its
- * {@link Handshake} when it opens a stream, so the receiver decides by an outdated one until a refusal or a restart
- * ends the stream.
- */
+/** Carries the {@link Handshake} of requests between simulated servers, in one of the ways of real transports. */
 final class SimAdmission {
+    /** How a transport treats handshakes. */
+    enum Mode {
+        /** Each request arrives with its own, as in a transport that passes objects. */
+        PER_REQUEST,
+
+        /**
+         * The sender makes one when it opens a stream, as the HTTP transport does. So the receiver decides by an outdated one,
+         * until a refusal, a restart or another log id ends the stream.
+         */
+        PER_STREAM,
+
+        /** They are dropped, so the protocol itself must reject foreign servers. */
+        NONE
+    }
+
     /** A stream from one process to another. */
     private record Stream(long fromDisk, long fromStart, long toDisk, long toStart) {}
 
+    private final Mode mode;
     private final Map<Stream, Handshake> open = new HashMap<>();
 
-    /** Called when a message is sent; returns the check that decides, at its arrival, whether it is admitted. */
-    BooleanSupplier check(SimServer from, SimServer to, Message message) {
-        if (!isRequest(message)) {
-            return () -> true;
+    SimAdmission(Mode mode) {
+        this.mode = mode;
+    }
+
+    /** Called when a message is sent. At its arrival, the result returns what the receiver gets; nothing if it is refused. */
+    Supplier<Optional<Message>> send(SimServer from, SimServer to, Message message) {
+        Envelope envelope = message.envelope();
+        if (mode == Mode.PER_REQUEST || envelope.handshake().isEmpty()) {
+            return () -> Optional.of(message);
+        }
+        if (mode == Mode.NONE) {
+            Envelope bare = new Envelope(
+                    envelope.cluster(),
+                    envelope.from(),
+                    envelope.to(),
+                    envelope.incarnation(),
+                    envelope.session(),
+                    envelope.nonce());
+            return () -> Optional.of(with(bare, message));
         }
         Stream stream = new Stream(from.incarnation(), from.starts(), to.incarnation(), to.starts());
-        Handshake sent = open.computeIfAbsent(stream, unused -> handshake(from, to));
-        return () -> handshake(to, from).judge(sent).allows(message) || end(stream, sent);
+        Handshake sent =
+                open.merge(stream, envelope.handshake().get(), (old, own) -> holds(old, own, message) ? old : own);
+        return () -> {
+            if (Handshake.of(to.status(), to.incarnation(), from.id())
+                    .judge(sent)
+                    .allows(message)) {
+                return Optional.of(with(envelope.with(sent), message));
+            }
+            open.remove(stream, sent);
+            return Optional.empty();
+        };
     }
 
-    private boolean end(Stream stream, Handshake refused) {
-        open.remove(stream, refused);
-        return false;
+    private static boolean holds(Handshake announced, Handshake own, Message request) {
+        boolean isElection = request instanceof Message.PreVoteRequest || request instanceof Message.VoteRequest;
+        return own.logId() == announced.logId()
+                && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
-    private static Handshake handshake(SimServer server, SimServer peer) {
-        return Handshake.of(server.status(), server.incarnation(), peer.id());
-    }
-
-    static boolean isRequest(Message message) {
-        return message instanceof Message.PreVoteRequest
-                || message instanceof Message.VoteRequest
-                || message instanceof Message.AppendRequest
-                || message instanceof Message.Heartbeat
-                || message instanceof Message.InstallSnapshot
-                || message instanceof Message.TimeoutNow
-                || message instanceof Message.ReadIndexRequest;
+    /** Returns a request with another envelope. */
+    private static Message with(Envelope envelope, Message request) {
+        long term = request.term();
+        if (request instanceof Message.AppendRequest append) {
+            return new Message.AppendRequest(
+                    envelope, term, append.previous(), append.entries(), append.leaderCommit(), append.readSequence());
+        } else if (request instanceof Message.Heartbeat beat) {
+            return new Message.Heartbeat(
+                    envelope, term, beat.leaderCommit(), beat.readSequence(), beat.leaseMillis(), beat.sleeps());
+        } else if (request instanceof Message.PreVoteRequest preVote) {
+            return new Message.PreVoteRequest(envelope, term, preVote.lastLog());
+        } else if (request instanceof Message.VoteRequest vote) {
+            return new Message.VoteRequest(envelope, term, vote.lastLog(), vote.transfer());
+        } else if (request instanceof Message.InstallSnapshot offer) {
+            return new Message.InstallSnapshot(envelope, term, offer.snapshot(), offer.session(), offer.readSequence());
+        }
+        return request instanceof Message.TimeoutNow
+                ? new Message.TimeoutNow(envelope, term)
+                : new Message.ReadIndexRequest(envelope, term);
     }
 }

@@ -62,7 +62,7 @@ final class SimSnapshotFetcher implements SnapshotFetcher {
     private Optional<byte[]> content(Ready.Fetch fetch) {
         boolean cut = world.network().isCut(fetch.from(), server.id())
                 || world.network().isCut(server.id(), fetch.from());
-        SimServer peer = world.server(fetch.from());
+        SimServer peer = world.reached(fetch.from());
         return cut || !peer.isRunning()
                 ? Optional.empty()
                 : peer.storage().snapshots().pull(fetch.snapshot());
@@ -79,7 +79,7 @@ final class SimSnapshotFetcher implements SnapshotFetcher {
     private boolean pullDatabase(Ready.Fetch fetch, boolean isLastPart) {
         long snapshot = fetch.snapshot().index();
         if (export.isEmpty() && server.database().isPresent()) {
-            export = world.server(fetch.from()).database().flatMap(peer -> peer.export(snapshot));
+            export = world.reached(fetch.from()).database().flatMap(peer -> peer.export(snapshot));
         }
         if (export.isEmpty() || !(isLastPart || random.happens(0.3))) {
             return export.isPresent();

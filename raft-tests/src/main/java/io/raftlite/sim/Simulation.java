@@ -50,7 +50,7 @@ public final class Simulation {
     private final FailureReporter failures;
     private final Map<NodeId, SimServer> servers = new TreeMap<>();
     private final Optional<SimFailureDetector> failureDetector;
-    private final SimAdmission admission = new SimAdmission();
+    private final SimAdmission admission;
     private Optional<Simulation> otherLog = Optional.empty();
     private Faults faults;
     private int maxRecentKeys;
@@ -59,6 +59,7 @@ public final class Simulation {
     private Simulation(Builder builder, ResourceTracker resources) {
         this.builder = builder;
         this.seed = builder.seed;
+        this.admission = new SimAdmission(builder.admission);
         this.eventQueue = builder.sibling.map(other -> other.eventQueue).orElseGet(EventQueue::new);
         this.trace = builder.sibling.map(other -> other.trace).orElseGet(EventTrace::new);
         this.disks = builder.firstDisk;
@@ -141,7 +142,7 @@ public final class Simulation {
     RaftConfig.Builder config(NodeId id, long incarnation, long start) {
         long own = new Lots(seed, id + " start " + start).next();
         RaftConfig.Builder described = builder.limits.applyTo(id, RaftConfig.builder(id, builder.cluster));
-        return builder.config.apply(described.seed(own).incarnation(incarnation));
+        return builder.config.apply(described.seed(own).incarnation(incarnation).joined(!builder.initial.contains(id)));
     }
 
     /** Adds and starts a server that is not a member yet; that server waits for a leader to contact it. */
@@ -171,7 +172,7 @@ public final class Simulation {
         private Supplier<DatabaseDirectories> directories = TempDirectories::new;
         private UnaryOperator<RaftConfig.Builder> config = UnaryOperator.identity();
         private boolean snapshotsMayDiffer;
-        private boolean hasAdmission;
+        private SimAdmission.Mode admission = SimAdmission.Mode.PER_REQUEST;
         private long firstDisk;
         private Faults calm = Faults.NONE;
         private Limits limits = Limits.NONE;
@@ -272,12 +273,9 @@ public final class Simulation {
             return this;
         }
 
-        /**
-         * Sets whether requests must pass {@link SimAdmission}; without it, the protocol itself must reject foreign
-         * servers.
-         */
-        Builder admission(boolean isUsed) {
-            this.hasAdmission = isUsed;
+        /** Sets how the handshakes of requests travel. */
+        Builder admission(SimAdmission.Mode mode) {
+            this.admission = mode;
             return this;
         }
 
@@ -534,6 +532,11 @@ public final class Simulation {
         servers.values().stream().filter(SimServer::isRunning).forEach(inspector::requireAgreement);
     }
 
+    /** Returns whether a server leads, and all members have applied the same log. */
+    boolean isConverged() {
+        return inspector.isConverged();
+    }
+
     /** Returns whether every member runs, with the disk that the others know, and none waits for its promotion. */
     boolean areAllMembersUp() {
         return inspector.areAllMembersUp();
@@ -552,31 +555,45 @@ public final class Simulation {
         otherLog = Optional.of(other);
     }
 
-    void send(SimServer from, Message message) {
-        SimServer own = servers.get(message.envelope().to());
-        SimServer to = otherLog.map(
-                        other -> other.servers.get(message.envelope().to()))
+    /** Returns the server that is reached under an id: that of the other log, if it has one and none runs here. */
+    SimServer reached(NodeId id) {
+        SimServer own = servers.get(id);
+        return otherLog.map(other -> other.servers.get(id))
                 .filter(other -> own == null || !own.isRunning())
-                .orElse(own);
-        if (to == null) {
-            throw new IllegalArgumentException("there is no receiver for " + message);
-        }
+                .orElseGet(() -> server(id));
+    }
+
+    void send(SimServer from, Message message) {
+        SimServer to = reached(message.envelope().to());
+        boolean isOfOtherLog = !to.equals(servers.get(to.id()));
         SafetyChecker.require(
-                to.equals(own) || !to.isRunning() || !isResponseTo(to, message),
+                !isOfOtherLog || checker.isRetired() || !to.isRunning() || !isResponseTo(to, message),
                 () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
-        BooleanSupplier isAdmitted = builder.hasAdmission ? admission.check(from, to, message) : () -> true;
-        network.send(message, () -> {
-            // Drop the message if an empty server would join the other cluster's log. That is legal, but only the
-            // checker of its own simulation could follow it. The same goes for a new log that has committed only its
-            // no-op: it has no id yet.
-            boolean joinsOtherLog =
-                    !to.equals(own) && to.status().logId() == 0 && to.status().commitIndex() <= 1;
-            if (isAdmitted.getAsBoolean() && !joinsOtherLog) {
-                to.receive(message);
-            } else {
-                observers.publish(one -> one.onMessageLost(message, "its sender is not admitted"));
+        Supplier<Optional<Message>> arrival = admission.send(from, to, message);
+        network.send(message, () -> arrival.get()
+                .ifPresentOrElse(
+                        admitted -> {
+                            if (isOfOtherLog && mayJoin(to, admitted)) {
+                                retireCheckers();
+                            }
+                            to.receive(admitted);
+                        },
+                        () -> observers.publish(one -> one.onMessageLost(message, "its sender is not admitted"))));
+    }
+
+    /** Returns whether a request may draw a server into the log of its sender, as is right for one without a committed id. */
+    private static boolean mayJoin(SimServer server, Message message) {
+        return server.status().logId() == 0 && message.isRequest() && !(message instanceof Message.PreVoteRequest);
+    }
+
+    /** Leaves both logs to the {@link TwoLogsChecker}, because their servers are no longer those of one simulation each. */
+    private void retireCheckers() {
+        if (!checker.isRetired()) {
+            for (Simulation world : List.of(this, otherLog.orElseThrow())) {
+                world.checker.retire();
+                world.coverage.count(Situation.SERVER_BETWEEN_LOGS);
             }
-        });
+        }
     }
 
     /**
@@ -588,7 +605,7 @@ public final class Simulation {
         // response's session field has the incarnation that asked.
         boolean isForLostDisk = message instanceof Message.ReadIndexResponse
                 && message.envelope().session() != server.incarnation();
-        return !SimAdmission.isRequest(message) && !(message instanceof Message.PreVoteResponse) && !isForLostDisk;
+        return !message.isRequest() && !(message instanceof Message.PreVoteResponse) && !isForLostDisk;
     }
 
     /** Reports the end of the connections to the peers of a process that ended. */

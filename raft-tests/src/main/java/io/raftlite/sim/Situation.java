@@ -80,6 +80,7 @@ public enum Situation {
 
     /** A majority loses its disks and bootstraps the cluster again, while other members run with the old log. */
     MAJORITY_LOST("a cluster founded again beside its old log"),
+
     /** A database is ahead of the snapshot at a start, so commands get their stored results. */
     RESULTS_REPLAYED("a restart with a database ahead of its snapshot"),
     /** A process ends after a command, before the commit of its batch. */
@@ -91,7 +92,10 @@ public enum Situation {
     /** A server builds its database from the leader's stream. */
     STREAM_RECEIVED("a database received as a stream"),
     /** A server builds its database from the snapshot of a state machine in memory. */
-    DATABASE_FROM_SNAPSHOT("a database built from a machine in memory");
+    DATABASE_FROM_SNAPSHOT("a database built from a machine in memory"),
+
+    /** A server without a committed log id is called by a leader or candidate of the other one of two logs. */
+    SERVER_BETWEEN_LOGS("a server that is drawn into the other of two logs");
 
     private final String description;
 

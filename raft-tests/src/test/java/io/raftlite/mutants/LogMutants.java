@@ -33,7 +33,7 @@ final class LogMutants {
                 explored(
                         "conflicting entries stay",
                         "Follower.java",
-                        "server.truncateFrom(entry);",
+                        "server.truncateFrom(entry.index(), \"the leader has \" + entry);",
                         "return;",
                         "truncation"),
                 explored(
@@ -106,8 +106,8 @@ final class LogMutants {
                 simulated(
                         "a command overtakes one that waits with a key",
                         "replica/SubmissionQueue.java",
-                        "if (canDecide && waiting.isEmpty()) {",
-                        "if (canDecide) {",
+                        "if (canDecide && isOpen()) {",
+                        "if (canDecide && !raft.isFounding()) {",
                         "order of commands"),
                 simulated(
                         "sessions are no part of a snapshot",

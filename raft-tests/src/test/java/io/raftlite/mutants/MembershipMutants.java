@@ -20,7 +20,7 @@ final class MembershipMutants {
                 explored(
                         "a configuration outlives its entry",
                         "Server.java",
-                        "if (configurations.truncateFrom(conflicting.index())) {",
+                        "if (configurations.truncateFrom(index)) {",
                         "if (configurations.truncateFrom(Long.MAX_VALUE)) {",
                         "configurations follow the log"),
                 simulated(
@@ -58,6 +58,19 @@ final class MembershipMutants {
                         "Handshake.java",
                         "boolean isSameLog = isSameLog(sender);",
                         "boolean isSameLog = true;",
+                        "the identity of a log"),
+                simulated(
+                        "a server keeps the uncommitted id of another log",
+                        "Follower.java",
+                        "if (server.founding().yieldTo(request)) {",
+                        "if (verifiedIndex < 0) {",
+                        "the identity of a log"),
+                simulated(
+                        "a log takes commands before its id is committed",
+                        "Founding.java",
+                        "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;",
+                        "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE"
+                                + " && server.roleName() != Status.RoleName.LEADER;",
                         "the identity of a log"));
     }
 }

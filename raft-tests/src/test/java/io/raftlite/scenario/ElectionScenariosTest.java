@@ -37,7 +37,8 @@ class ElectionScenariosTest {
         Applied applied = write(cluster, "SET x=100");
 
         assertThat(leader.status().term()).isEqualTo(1);
-        assertThat(applied.index()).isEqualTo(2);
+        // The first entry has the id of the log, and the second the incarnation of the member that has not voted.
+        assertThat(applied.index()).isEqualTo(3);
         assertThat(cluster.servers()).filteredOn(SimServer::isLeader).containsExactly(leader);
     }
 

@@ -86,6 +86,7 @@ final class AdmissionCheck {
      * cluster.
      */
     Optional<Refusal> refusal(@Nullable SSLSession sender, WireHeaders headers) {
+        reportIfCalledWiped(sender, headers);
         return MemberCertificates.refusal(security, sender)
                 .or(() -> refusal(headers)
                         .map(wrong ->
@@ -95,6 +96,24 @@ final class AdmissionCheck {
                                 && !peers.get().containsKey(headers.envelope().from())
                         ? Optional.of(Refusal.notThatMember("the sender is no member of this cluster"))
                         : Optional.empty());
+    }
+
+    /**
+     * Reports a sender of this cluster that has recorded another incarnation of this node. That includes a sender with another log,
+     * but not one that is only behind in the same log.
+     */
+    private void reportIfCalledWiped(@Nullable SSLSession sender, WireHeaders headers) {
+        Envelope envelope = headers.envelope();
+        Handshake own = self.handshake(WireHeaders.UNBOUND);
+        Handshake other = headers.handshake();
+        if (own.isCalledWipedBy(other)
+                && (other.logId() != own.logId() || other.configurationIndex() > own.configurationIndex())
+                && envelope.to().equals(identity.self())
+                && envelope.cluster().equals(identity.cluster())
+                && MemberCertificates.refusal(security, sender).isEmpty()
+                && certificates.refusal(sender, headers).isEmpty()) {
+            headers.address().ifPresent(address -> self.calledWiped(envelope.from(), address));
+        }
     }
 
     Optional<Refusal> refusal(WireHeaders headers) {

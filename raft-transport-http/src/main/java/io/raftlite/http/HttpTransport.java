@@ -4,7 +4,6 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Transport;
-import io.raftlite.http.codec.Rpc;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -243,6 +243,14 @@ public final class HttpTransport implements Transport, AutoCloseable {
         return copied.copy();
     }
 
+    /**
+     * Sets what is called with the id and the address of a member that has recorded another incarnation of this node. Then the
+     * cluster has a log, which this node has lost. The listener may be called often, on any thread, and must not block.
+     */
+    public void onCalledWiped(BiConsumer<NodeId, URI> listener) {
+        self.onCalledWiped(listener);
+    }
+
     private Peer newPeer(NodeId id, Peering peering) {
         if (!group.isEmpty()) {
             links.addNode(id);
@@ -329,7 +337,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (isClosed || copied.isDone()) {
             return;
         }
-        if (!Rpc.isResponse(message)) {
+        if (message.isRequest()) {
             Peer peer = peers.get(message.envelope().to());
             if (peer != null) {
                 peer.sender().send(message);

@@ -37,7 +37,7 @@ final class InboundChannel {
         this.number = number;
         this.group = group;
         this.headers = headers;
-        this.frames = new FrameReader(headers.envelope());
+        this.frames = new FrameReader(headers.requestEnvelope());
         this.recheck = new AdmissionSchedule(group.self());
         this.recheckOfCalls = new AdmissionSchedule(group.self());
     }

@@ -7,6 +7,7 @@ import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Builds the handshake headers of this node's messages: its identity, the run id of its process, its address, the id of its
@@ -19,6 +20,7 @@ final class LocalHandshake {
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
     private volatile long logId;
+    private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
     private final AtomicLong version = new AtomicLong();
 
     LocalHandshake(Identity identity, long run) {
@@ -50,12 +52,25 @@ final class LocalHandshake {
         return committedConfiguration;
     }
 
+    boolean hasInitialConfiguration() {
+        return configuration == 0;
+    }
+
     /** Sets the committed id of this node's log. */
     void logId(long id) {
         if (id != logId) {
             logId = id;
             changed();
         }
+    }
+
+    void onCalledWiped(BiConsumer<NodeId, URI> listener) {
+        onCalledWiped = listener;
+    }
+
+    /** Reports that the member at this address has recorded another incarnation of this node. */
+    void calledWiped(NodeId member, URI at) {
+        onCalledWiped.accept(member, at);
     }
 
     /** Makes all channels check their senders again; call it after a change of anything that admission depends on. */
@@ -77,17 +92,23 @@ final class LocalHandshake {
         return new Handshake(identity.incarnation(), peerIncarnation, logId, configuration);
     }
 
-    /** @param toIncarnation the one that the receiver must have, or {@link WireHeaders#UNBOUND} */
+    /**
+     * Returns the headers of a message. The handshake of a request of the protocol counts, because the log may have changed since
+     * the request was made.
+     *
+     * @param toIncarnation the one that the receiver must have, or {@link WireHeaders#UNBOUND}
+     */
     WireHeaders headers(Envelope envelope, long toIncarnation) {
+        Handshake sent = envelope.handshake().orElseGet(() -> handshake(toIncarnation));
         return new WireHeaders(
                 envelope,
                 identity.name(),
                 WireHeaders.PROTOCOL_VERSION,
                 run,
-                toIncarnation,
+                sent.peerIncarnation(),
                 address,
-                configuration,
+                sent.configurationIndex(),
                 WireHeaders.FRAMES_READ,
-                logId);
+                sent.logId());
     }
 }

@@ -1,5 +1,7 @@
 package io.raftlite.http;
 
+import io.raftlite.Envelope;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.http.codec.Frame;
 import io.raftlite.http.codec.FrameReader;
@@ -62,6 +64,10 @@ final class OutboundChannel {
     private State state = State.IDLE;
     private long number;
     private long startedNanos;
+
+    /** The handshake in the headers that have opened the channel; the peer judges all its requests by it. */
+    private Handshake announced = new Handshake(0, 0, 0, 0);
+
     private volatile @Nullable Receiver receiver;
 
     /** Whether the channel is to be opened even without a message. */
@@ -87,13 +93,28 @@ final class OutboundChannel {
     void send(Message message) {
         synchronized (link) {
             FrameWriter buffer = link.buffer();
-            if (state == State.OPEN && buffer != null && link.isFree(buffer)) {
+            if (state == State.OPEN
+                    && buffer != null
+                    && link.isFree(buffer)
+                    && waiting.isEmpty()
+                    && isAnnounced(message)) {
                 buffer.write(number, message);
             } else {
                 enqueue(message);
             }
         }
         link.write();
+    }
+
+    /**
+     * Returns whether the headers of this channel hold for a request: they name its log, and for an election also the incarnation
+     * whose vote counts.
+     */
+    private boolean isAnnounced(Message request) {
+        Handshake own = request.envelope().handshake().orElse(announced);
+        boolean isElection = request instanceof Message.PreVoteRequest || request instanceof Message.VoteRequest;
+        return own.logId() == announced.logId()
+                && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
     private void enqueue(Message message) {
@@ -168,6 +189,10 @@ final class OutboundChannel {
     /** Adds the next frames of this channel to the buffer of the link. */
     void writeFrames(FrameWriter buffer) {
         isQueued = false;
+        if (state == State.OPEN && !waiting.isEmpty() && !isAnnounced(waiting.first())) {
+            // The new channel replaces this one at the peer, which would take a close for the end of this process.
+            state = State.IDLE;
+        }
         if (state == State.OPEN) {
             writeWaiting(buffer);
             schedule();
@@ -177,17 +202,26 @@ final class OutboundChannel {
             state = State.OPENING;
             startedNanos = link.network().nanoTime();
             isProbing = false;
-            HeaderLines headers = new HeaderLines()
-                    .add(HeaderLines.GROUP, peering.group())
-                    .add(self.headers(sender.hello(), peering.incarnation()));
-            buffer.write(LinkFrame.OPEN, number, headers.bytes());
+            WireHeaders headers = self.headers(hello(), peering.incarnation());
+            announced = headers.handshake();
+            HeaderLines lines =
+                    new HeaderLines().add(HeaderLines.GROUP, peering.group()).add(headers);
+            buffer.write(LinkFrame.OPEN, number, lines.bytes());
         }
+    }
+
+    /** Returns the envelope that opens this channel, with the handshake of the next request. */
+    private Envelope hello() {
+        Envelope hello = sender.hello();
+        return waiting.isEmpty()
+                ? hello
+                : waiting.first().envelope().handshake().map(hello::with).orElse(hello);
     }
 
     private void writeWaiting(FrameWriter buffer) {
         long end = buffer.sizeBytes() + QUANTUM_BYTES;
         long before = waiting.bytes();
-        while (!waiting.isEmpty() && buffer.sizeBytes() < end) {
+        while (!waiting.isEmpty() && isAnnounced(waiting.first()) && buffer.sizeBytes() < end) {
             buffer.write(number, waiting.remove());
         }
         link.addWaitingBytes(waiting.bytes() - before);

@@ -207,7 +207,7 @@ final class Peer {
         ended(hasData(headers));
     }
 
-    /** A leader appends a configuration only after it has committed an entry. */
+    /** Only a leader appends a configuration, so a log with one was founded. */
     private static boolean hasData(WireHeaders headers) {
         return headers.handshake().configurationIndex() > 0;
     }
@@ -266,6 +266,9 @@ final class Peer {
         sender.endBackoff();
         if (refusal.code().equals(Refusal.COPIED)) {
             shared.copied.accept(refusal.message());
+        } else if (refusal.code().equals(Refusal.WIPED) && self.hasInitialConfiguration()) {
+            // This node has never recorded an incarnation of the peer, so the refusal is about its own.
+            self.calledWiped(id, address());
         } else if (refusal.isFromWrongNode()) {
             shared.failed.accept(id);
             attemptFailed(startedNanos, false);

@@ -120,7 +120,7 @@ public final class PeerHandler implements HttpHandler {
     private void decode(HttpServerExchange exchange, Rpc rpc, WireHeaders headers, byte[] body) {
         Message message;
         try {
-            message = JsonDecoder.request(rpc, headers.envelope(), body);
+            message = JsonDecoder.request(rpc, headers.requestEnvelope(), body);
         } catch (MalformedException e) {
             Responder.refuse(exchange, Refusal.malformed(e.reason()));
             return;

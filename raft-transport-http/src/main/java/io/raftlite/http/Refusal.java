@@ -22,7 +22,7 @@ record Refusal(int status, String code, String title, String detail, String hint
     private static final String OTHER_FORM =
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
-    private static final String WIPED = "wiped";
+    static final String WIPED = "wiped";
     private static final String OTHER_LOG = "other-log";
     private static final Set<String> WRONG_NODE_CODES = Set.of(
             "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, "not-a-node", EncryptedOnly.CODE);

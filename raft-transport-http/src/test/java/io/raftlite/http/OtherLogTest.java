@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,6 +95,40 @@ class OtherLogTest {
                 .endsWith("start them again")
                 .isEqualTo(refusal(c, a));
         assertThat(c.received).isEmpty();
+    }
+
+    private static Message.Heartbeat heartbeatOfLog(TestNode from, TestNode to, long logId, long bindsReceiver) {
+        Handshake own = new Handshake(from.identity().incarnation(), bindsReceiver, logId, 20);
+        return new Message.Heartbeat(Messages.envelope(from, to, logId).with(own), 1, 0, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link", "json"})
+    void each_request_arrives_with_the_log_id_that_it_was_made_with(String wire) throws InterruptedException {
+        start(wire);
+
+        for (long logId : List.of(13L, 15L, 0L)) {
+            a.send(heartbeatOfLog(a, b, logId, 0));
+
+            assertThat(Await.next(b.received).envelope().handshake())
+                    .map(Handshake::logId)
+                    .contains(logId);
+        }
+        assertThat(b.disconnected).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link", "json"})
+    void a_member_of_another_log_that_knows_another_disk_is_reported(String wire) throws InterruptedException {
+        start(wire);
+        has(a, 13, 1);
+        BlockingQueue<NodeId> callers = new LinkedBlockingQueue<>();
+        a.transport().onCalledWiped((member, address) -> callers.add(member));
+        c.transport().addresses(c.url(), Map.of());
+
+        c.send(heartbeatOfLog(c, a, 11, OLD_DISK));
+
+        assertThat(Await.next(callers)).isEqualTo(c.id());
     }
 
     @ParameterizedTest

@@ -1,21 +1,26 @@
 package io.raftlite.sim.explore;
 
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Numbers messages, with equal numbers for equal messages, so that a state can store those in flight exactly as a few
  * numbers.
  */
 final class MessageTable {
-    private final Map<Message, Integer> numbers = new HashMap<>();
+    /** Equal messages may differ in their handshakes. */
+    private record Key(Message message, Optional<Handshake> handshake) {}
+
+    private final Map<Key, Integer> numbers = new HashMap<>();
     private final List<Message> messages = new ArrayList<>();
 
     int number(Message message) {
-        Integer known = numbers.putIfAbsent(message, messages.size());
+        Integer known = numbers.putIfAbsent(new Key(message, message.envelope().handshake()), messages.size());
         if (known != null) {
             return known;
         }

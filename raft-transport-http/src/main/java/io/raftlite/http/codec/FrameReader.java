@@ -21,7 +21,7 @@ public final class FrameReader {
     /** The fields of the frame that is being read. */
     private final long[] fields = new long[FrameKind.MAX_FIELDS];
 
-    /** @param hello sender and receiver; session and nonce come with each frame */
+    /** @param hello sender, receiver and handshake; session and nonce come with each frame */
     public FrameReader(Envelope hello) {
         this.hello = hello;
     }
@@ -39,8 +39,8 @@ public final class FrameReader {
             at += kind.width(i);
         }
         try {
-            Envelope envelope =
-                    new Envelope(hello.cluster(), hello.from(), hello.to(), hello.incarnation(), session, nonce);
+            Envelope envelope = new Envelope(
+                    hello.cluster(), hello.from(), hello.to(), hello.incarnation(), session, nonce, hello.handshake());
             return message(kind, envelope, term, frame);
         } catch (IllegalArgumentException e) {
             throw new MalformedException("frame of kind " + kind + " has invalid fields: " + e.getMessage());

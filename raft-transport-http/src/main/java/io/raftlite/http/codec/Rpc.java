@@ -40,16 +40,6 @@ public enum Rpc {
         return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : APPEND_ENTRIES;
     }
 
-    /** Returns whether a message responds to a request. */
-    public static boolean isResponse(Message message) {
-        return message instanceof Message.AppendResponse
-                || message instanceof Message.HeartbeatResponse
-                || message instanceof Message.ReadIndexResponse
-                || message instanceof Message.PreVoteResponse
-                || message instanceof Message.VoteResponse
-                || message instanceof Message.InstallSnapshotResponse;
-    }
-
     public static Optional<Rpc> ofPath(String path) {
         return Arrays.stream(values()).filter(rpc -> rpc.path.equals(path)).findFirst();
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param address the address of the sender, if given
  * @param configuration the index of the newest configuration in the sender's log; {@link #ANY_CONFIGURATION} if not given
  * @param frames the highest kind of frame that the sender reads; 0 if not given
- * @param logId the committed id of the sender's log; 0 if not given
+ * @param logId the id of the sender's log, which in a request of the protocol need not be committed; 0 if not given
  */
 public record WireHeaders(
         Envelope envelope,
@@ -106,6 +106,14 @@ public record WireHeaders(
     public Handshake handshake() {
         return new Handshake(
                 envelope.incarnation(), toIncarnation, logId, configuration == ANY_CONFIGURATION ? 0 : configuration);
+    }
+
+    /**
+     * Returns the envelope for the requests with these headers. A sender without a run id, such as curl, is not a node, and has no
+     * log that could differ, so its requests get no handshake.
+     */
+    public Envelope requestEnvelope() {
+        return run == NO_RUN ? envelope : envelope.with(handshake());
     }
 
     /**

@@ -1,0 +1,90 @@
+package io.raftlite;
+
+/**
+ * Keeps the logs of two foundings apart. Empty servers cannot know that their cluster has had a log before, so they may found a
+ * second one, with the same indexes and terms. Three rules keep the two from being spliced:
+ *
+ * <ol>
+ *   <li>A leader whose log has no id begins its term with a configuration that has one, in place of the no-op. So the id is the
+ *       first entry of a new log, and a server that has committed anything has committed the id.
+ *   <li>The leader appends no command and no change of members before the id is committed.
+ *   <li>A server with a committed id admits only servers with that id; see {@link Handshake}. A server whose id is not committed
+ *       drops its log when it follows a leader with another id.
+ * </ol>
+ *
+ * <pre>
+ *   C   x 1 1 1     the old log, with the id x
+ *   A   y           has founded a log with B; both entries 1 have the term 1
+ *   A   x 1 1 1     follows C: it has dropped y, which it would otherwise have taken for x
+ * </pre>
+ *
+ * <p><b>No command is dropped.</b> By rule 2, each append with a command has a commit index that covers the id, and a write stores
+ * the commit index with its entries. So a server that has a command durably knows its id as committed, and keeps it for good. A
+ * command is committed by a majority of such servers. Two majorities of the founding members share a server, so only one id gets
+ * commands committed, unless a disk is lost between the two.
+ *
+ * <p><b>The vote stays safe.</b> A server keeps its term and its vote when it drops its log, so it votes once in a term, whichever
+ * log the candidate has. It may now vote for a shorter log than before, but all that it has forgotten is an id and no-ops. Every
+ * majority still has a server with each committed command, which refuses other ids and shorter logs.
+ *
+ * <p><b>Beside release 1.2,</b> whose leader takes commands before the id is committed, and whose followers drop nothing, these
+ * arguments hold once a majority knows the id as committed. Dropping is safe before that too: in one log, a leader with another id
+ * lacks the entry with ours, so that entry and all later ones are not committed, and Raft would truncate them anyway.
+ */
+final class Founding {
+    private final Server server;
+    private boolean isAllowed = true;
+
+    Founding(Server server) {
+        this.server = server;
+    }
+
+    Founding copy(Server copyOfServer) {
+        Founding copy = new Founding(copyOfServer);
+        copy.isAllowed = isAllowed;
+        return copy;
+    }
+
+    /** See {@link Raft#allowFounding}. */
+    void allow(boolean allowed) {
+        isAllowed = allowed;
+    }
+
+    /** Returns whether this server may take part in the first election of a log. */
+    boolean isAllowed() {
+        return isAllowed && !server.config().joined();
+    }
+
+    /** Returns the id of this server's log; {@link LogId#NONE} until it knows that one is committed. */
+    long committedId() {
+        return server.configurations().at(server.commitIndex()).configuration().logId();
+    }
+
+    /** Returns whether the log has an id that is not known to be committed. */
+    boolean isInProgress() {
+        return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;
+    }
+
+    /** Returns whether the handshake of a request lets it reach the protocol. */
+    boolean admits(Message message) {
+        Envelope envelope = message.envelope();
+        Handshake sender = envelope.handshake().orElse(null);
+        return sender == null
+                || server.handshake(envelope.from(), committedId())
+                        .judge(sender)
+                        .allows(message);
+    }
+
+    /** Drops the log from its id on, if that is not committed and the leader has another one. Returns whether it did. */
+    boolean yieldTo(Envelope leader) {
+        Handshake sender = leader.handshake().orElse(null);
+        if (sender == null
+                || !LogId.conflict(sender.logId(), server.configuration().logId())
+                || !isInProgress()) {
+            return false;
+        }
+        server.truncateFrom(
+                server.configurations().firstWithLogId(), "the log of " + leader.from() + " has another id");
+        return true;
+    }
+}

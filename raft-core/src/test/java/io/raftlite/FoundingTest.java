@@ -1,0 +1,195 @@
+package io.raftlite;
+
+import static io.raftlite.TestServer.A;
+import static io.raftlite.TestServer.B;
+import static io.raftlite.TestServer.C;
+import static io.raftlite.TestServer.CLUSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Message.AppendRequest;
+import io.raftlite.Message.Heartbeat;
+import io.raftlite.Message.InstallSnapshot;
+import io.raftlite.Message.PreVoteRequest;
+import io.raftlite.Message.PreVoteResponse;
+import io.raftlite.Message.VoteRequest;
+import io.raftlite.Message.VoteResponse;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FoundingTest {
+    private static final long OWN_DISK = 5;
+    private static final long OLD_LOG = 11;
+    private static final long NEW_LOG = 13;
+    private static final Configuration INITIAL = Configuration.ofVoters(List.of(A, B, C));
+
+    private static RaftConfig.Builder settings() {
+        return TestServer.settings().incarnation(OWN_DISK);
+    }
+
+    private static TestServer founder() {
+        TestServer server = TestServer.of(settings().build(), 3, 0, NodeId.NONE);
+        server.incarnation(B, 6);
+        server.incarnation(C, 7);
+        return server;
+    }
+
+    private static TestServer joiner(SnapshotMeta base, Entry... entries) {
+        return TestServer.of(settings().joined(true).build(), new HardState(9, NodeId.NONE), base, List.of(entries));
+    }
+
+    /** Returns the configuration with which B and C have founded a log. */
+    private static Configuration founded(long logId) {
+        return INITIAL.with(INITIAL.member(B).orElseThrow().boundTo(6))
+                .with(INITIAL.member(C).orElseThrow().boundTo(7))
+                .withLogId(logId);
+    }
+
+    private static Envelope from(NodeId peer, long logId, long bindsReceiver) {
+        long disk = peer.equals(B) ? 6 : 7;
+        return new Envelope(CLUSTER, peer, A, disk, 0, 1).with(new Handshake(disk, bindsReceiver, logId, 1));
+    }
+
+    private static AppendRequest firstEntry(NodeId leader, long term, long logId, long commit) {
+        List<Entry> entries = List.of(TestServer.entry(1, 1, founded(logId)));
+        return new AppendRequest(from(leader, logId, 0), term, EntryId.ZERO, entries, commit, 0);
+    }
+
+    private static boolean grants(TestServer server, Envelope candidate, EntryId lastLog) {
+        server.receive(new PreVoteRequest(candidate, 20, lastLog));
+        boolean preVote = server.sent(PreVoteResponse.class).get(0).granted();
+        server.receive(new VoteRequest(candidate, 20, lastLog));
+        server.persistAll();
+        assertThat(server.sent(VoteResponse.class).get(0).granted()).isEqualTo(preVote);
+        return preVote;
+    }
+
+    private static boolean campaigns(TestServer server) {
+        server.raft.campaign();
+        return server.status().role() == Status.RoleName.PRE_CANDIDATE
+                || server.status().role() == Status.RoleName.CANDIDATE;
+    }
+
+    @Test
+    void the_first_entry_has_the_id_and_the_incarnations_of_the_voters() {
+        Status status = founder().elected().status();
+
+        assertThat(status.lastIndex()).isEqualTo(1);
+        assertThat(status.configurationIndex()).isEqualTo(1);
+        assertThat(LogId.isOriginal(status.configuration().logId())).isTrue();
+        assertThat(status.configuration().members())
+                .extracting(Member::incarnation)
+                .containsExactly(OWN_DISK, 6L, 0L);
+    }
+
+    @Test
+    void a_leader_takes_no_command_before_the_id_is_committed() {
+        TestServer leader = founder().elected();
+
+        leader.propose(1, "early");
+        leader.runUntilIdle(B);
+        leader.propose(2, "late");
+
+        assertThat(leader.failure(1)).isInstanceOf(RaftException.Overloaded.class);
+        Ready.Persist write = leader.writes.get(leader.writes.size() - 1);
+        assertThat(write.entries()).extracting(Entry::type).containsExactly(Entry.Type.COMMAND);
+        assertThat(write.commitHint()).isEqualTo(1);
+    }
+
+    @Test
+    void an_uncommitted_id_is_dropped_for_that_of_another_leader_at_the_same_index_and_term() {
+        TestServer follower = founder();
+        follower.receive(firstEntry(B, 1, NEW_LOG, 0));
+
+        follower.receive(firstEntry(C, 2, OLD_LOG, 1));
+
+        assertThat(follower.status().logId()).isEqualTo(OLD_LOG);
+    }
+
+    @Test
+    void a_heartbeat_of_another_log_in_the_same_term_commits_nothing_and_keeps_the_vote() {
+        TestServer follower = founder();
+        follower.receive(new VoteRequest(from(B, 0, 0), 1, EntryId.ZERO));
+        follower.receive(firstEntry(B, 1, NEW_LOG, 0));
+        follower.raft.disconnected(B);
+
+        follower.receive(new Heartbeat(from(C, OLD_LOG, 0), 1, 40, 0));
+
+        assertThat(follower.status())
+                .extracting(Status::lastIndex, Status::commitIndex, Status::votedFor)
+                .containsExactly(0L, 0L, B);
+    }
+
+    @Test
+    void a_committed_id_keeps_another_log_out() {
+        TestServer follower = founder();
+        follower.receive(firstEntry(B, 1, NEW_LOG, 1));
+
+        follower.receive(firstEntry(C, 2, OLD_LOG, 1));
+
+        assertThat(follower.status())
+                .extracting(Status::logId, Status::term, Status::leader)
+                .containsExactly(NEW_LOG, 1L, B);
+    }
+
+    @Test
+    void a_download_from_another_log_is_not_installed() {
+        TestServer follower = founder();
+        SnapshotMeta old = new SnapshotMeta(new EntryId(40, 1), 0, 1, founded(OLD_LOG));
+        follower.receive(new InstallSnapshot(from(C, OLD_LOG, 0), 1, old, 3, 0));
+        follower.receive(firstEntry(B, 2, NEW_LOG, 1));
+
+        follower.raft.snapshotReceived(C, 3, old);
+
+        assertThat(follower.status())
+                .extracting(Status::logId, Status::lastIndex)
+                .containsExactly(NEW_LOG, 1L);
+    }
+
+    @Test
+    void a_founder_that_may_not_found_votes_only_for_a_candidate_with_a_log() {
+        TestServer late = founder();
+        late.raft.allowFounding(false);
+
+        assertThat(campaigns(late.copy())).isFalse();
+        assertThat(grants(late.copy(), from(B, 0, 0), EntryId.ZERO)).isFalse();
+        assertThat(grants(late.copy(), from(B, OLD_LOG, 0), new EntryId(4, 1))).isTrue();
+        assertThat(grants(founder(), from(B, 0, 0), EntryId.ZERO)).isTrue();
+    }
+
+    @Test
+    void a_server_that_has_joined_votes_only_for_a_candidate_that_has_its_incarnation() {
+        TestServer empty = joiner(SnapshotMeta.birth(Configuration.EMPTY));
+
+        assertThat(grants(empty.copy(), from(C, 0, 0), EntryId.ZERO)).isFalse();
+        assertThat(grants(empty.copy(), from(C, OLD_LOG, 0), new EntryId(1, 1))).isFalse();
+        assertThat(grants(empty.copy(), from(C, OLD_LOG, OWN_DISK), new EntryId(8, 1)))
+                .isTrue();
+    }
+
+    @Test
+    void a_server_that_has_joined_with_the_id_of_a_founder_does_not_campaign_in_its_place() {
+        SnapshotMeta initial = new SnapshotMeta(new EntryId(9, 9), 0, 0, INITIAL);
+        Entry replayed = TestServer.entry(1, 1, founded(OLD_LOG));
+
+        assertThat(campaigns(joiner(initial))).isFalse();
+        assertThat(campaigns(joiner(SnapshotMeta.birth(Configuration.EMPTY), replayed)))
+                .isFalse();
+    }
+
+    @Test
+    void a_server_that_has_joined_campaigns_after_a_recovery_without_a_snapshot() {
+        for (long recorded : List.of(0L, OWN_DISK)) {
+            Member self = new Member(A, "a", Member.Kind.VOTER, recorded);
+
+            assertThat(campaigns(joiner(SnapshotMeta.birth(new Configuration(List.of(self), List.of(), 1)))))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void every_verdict_allows_responses() {
+        Message response = new PreVoteResponse(new Envelope(CLUSTER, B, A, 6, 0, 1), 1, true);
+
+        assertThat(Handshake.Verdict.values()).allMatch(verdict -> verdict.allows(response));
+    }
+}

@@ -1,0 +1,63 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.SafetyChecker.require;
+
+import io.raftlite.Entry;
+import io.raftlite.NodeId;
+import io.raftlite.Ready;
+import io.raftlite.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks the servers of a cluster that was founded twice, whichever of the logs each one takes. It compares servers by the id of
+ * their logs, while a {@link SafetyChecker} expects one log at all of its servers.
+ */
+final class TwoLogsChecker implements Observer {
+    private record Position(long logId, long index) {}
+
+    private final Map<Position, Entry> committed = new HashMap<>();
+
+    /** The committed log id of each disk, by its incarnation. */
+    private final Map<Long, Long> logIds = new HashMap<>();
+
+    /** Begins with what a simulation has committed so far, and follows it from now on. */
+    void follow(Simulation world) {
+        CommittedLog log = world.committedLog();
+        for (long index = 1; index <= log.lastIndex(); index++) {
+            committed.put(new Position(log.configuration().logId(), index), log.entry(index));
+        }
+        world.observers().add(this);
+    }
+
+    /** Checks that a server never stores a command without the knowledge that the id of its log is committed. */
+    @Override
+    public void onWrite(NodeId server, SimStorage storage, Ready.Persist persist) {
+        List<Entry> entries = persist.entries();
+        require(
+                persist.commitHint() > 0
+                        || persist.install().isPresent()
+                        || entries.stream().allMatch(entry -> entry.index() == 1 || entry.type() == Entry.Type.NO_OP),
+                () -> "a log has its id before its first command: " + server + " writes " + entries);
+    }
+
+    @Override
+    public void onIteration(SimServer server, Status before, Status now) {
+        if (now.logId() == 0) {
+            return;
+        }
+        require(
+                logIds.computeIfAbsent(server.incarnation(), disk -> now.logId()) == now.logId(),
+                () -> "logs are never spliced: " + server + " has committed a second log id");
+        ModelLog log = server.storage().log();
+        for (long index = Math.max(before.commitIndex(), log.cut().index()) + 1; index <= now.commitIndex(); index++) {
+            Entry entry = log.entry(index);
+            Entry known = committed.putIfAbsent(new Position(now.logId(), index), entry);
+            require(
+                    known == null || known.equals(entry),
+                    () -> "logs are never spliced: " + server + " has committed " + entry + " where its log has "
+                            + known);
+        }
+    }
+}
