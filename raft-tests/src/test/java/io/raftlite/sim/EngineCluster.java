@@ -2,7 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
-import io.raftlite.replica.Consistency;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,6 +17,9 @@ import java.util.function.Consumer;
  * event queue.
  */
 final class EngineCluster implements SimWorld {
+    /** How long a leader stays quiescent at most while a member is behind. */
+    private static final Duration LONGEST_QUIESCENCE = Duration.ofMinutes(1);
+
     private final EngineSettings settings;
     private final Map<NodeId, SimHost> hosts = new TreeMap<>();
     private final List<Simulation> groups = new ArrayList<>();
@@ -117,7 +120,7 @@ final class EngineCluster implements SimWorld {
         return hasFaults;
     }
 
-    /** Ends all faults, starts every node, and waits until the members of each group agree. */
+    /** Ends all faults, starts every node, and waits until each group has a leader with nothing left to do. */
     void endFaults() {
         hasFaults = false;
         first().network().heal();
@@ -125,11 +128,27 @@ final class EngineCluster implements SimWorld {
         first().faults(settings.baseline());
         hosts.values().forEach(SimHost::endFaults);
         each(Simulation::awaitLeader);
-        // A member that was down when its group quiesced may legally stay behind for a minute, unless it gets a
-        // request.
-        each(group -> group.servers().forEach(server -> {
-            var unused = server.read(Registers.get("n"), Consistency.LINEARIZABLE);
-        }));
+        each(group -> group.awaitUntil(
+                "all members have applied the same log, or the leader is quiescent",
+                () -> group.isConverged() || hasQuiescentLeader(group)));
+    }
+
+    private static boolean hasQuiescentLeader(Simulation group) {
+        return group.leader().filter(leader -> leader.status().asleep()).isPresent();
+    }
+
+    /**
+     * Waits until the members of each group agree. One that was down when its group quiesced stays behind until the leader wakes by
+     * itself. No request is sent, because that would hide a lost wake-up.
+     */
+    void awaitAgreement() {
+        long endNanos = first().now() + LONGEST_QUIESCENCE.toNanos();
+        each(group -> {
+            boolean more = true;
+            while (more && !group.isConverged()) {
+                more = group.step(Math.max(endNanos, group.now()));
+            }
+        });
         each(Simulation::awaitCalm);
     }
 

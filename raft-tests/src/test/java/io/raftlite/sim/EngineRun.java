@@ -99,6 +99,7 @@ final class EngineRun {
         SafetyChecker.require(
                 millis <= RECOVERY.toMillis(),
                 "the groups recovered only " + millis + " ms after the faults had ended");
+        world.awaitAgreement();
     }
 
     private RegisterWorkload clientsOf(Simulation group) {
