@@ -57,8 +57,14 @@ final class MembershipChanger {
             }
         }
         // Servers without incarnations have nothing to make an id from.
-        if (next.logId() != LogId.NONE) {
-            append(next);
+        if (next.logId() == LogId.NONE) {
+            return;
+        }
+        append(next);
+        if (voters.size() == next.members().size()) {
+            // No entry with further incarnations will follow. In every release, a new log has its members at index 2, and its
+            // first command at 3; scripts and examples show these numbers.
+            append(server.configuration());
         }
     }
 
