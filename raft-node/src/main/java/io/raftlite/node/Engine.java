@@ -92,6 +92,7 @@ final class Engine implements ReplicaInternals {
     private final MessageCounts messageCounts = new MessageCounts();
     private final LeaderPin pin = new LeaderPin();
     private final LeadershipDrain drain;
+    private final FoundingGuard founding;
     /** Runs the state machine. */
     private final SerialExecutor applier;
     /** Completes the futures that the applier does not. */
@@ -180,6 +181,9 @@ final class Engine implements ReplicaInternals {
                 new Replica.Options(lines, database.map(NodeDatabase::state)));
         directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
         replica.limitPriority(drain.priorityLimit());
+        this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
+        founding.start(replica);
+        transport.onCalledWiped(founding::calledWiped);
         if (!host.isPlain()) {
             InliningLimits.count(background);
         }
@@ -370,6 +374,10 @@ final class Engine implements ReplicaInternals {
 
     NodeBudgets budgets() {
         return budgets;
+    }
+
+    FoundingGuard founding() {
+        return founding;
     }
 
     LeaderPin pin() {

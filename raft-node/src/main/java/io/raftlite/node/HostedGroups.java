@@ -90,12 +90,17 @@ final class HostedGroups {
         host.delete(name);
     }
 
-    /** Closes a group at once, because nobody needs it any more, and deletes its data. */
-    void discard(String name) throws NodeException {
+    /** Closes a group at once, because nobody needs it any more. */
+    void abandon(String name) {
         find(name).ifPresent(group -> {
             Shutdown.abandon(host, group.parts());
             group.awaitClosed();
         });
+    }
+
+    /** Abandons a group, and deletes its data. */
+    void discard(String name) throws NodeException {
+        abandon(name);
         delete(name);
     }
 

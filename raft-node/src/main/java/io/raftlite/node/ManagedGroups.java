@@ -1,5 +1,7 @@
 package io.raftlite.node;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
@@ -15,19 +17,25 @@ import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.catalog.LocalGroups;
 import io.raftlite.node.catalog.ReconcilePlanner;
 import io.raftlite.node.catalog.Reconciler;
+import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +62,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     /** A command of a full catalog takes milliseconds, so a start must not replay the usual 64 MB of them. */
     private static final int MAX_REPLAYED_ENTRIES = 500;
 
+    private static final long PROBE_NANOS = Duration.ofSeconds(3).toNanos();
+
     private record Known(GroupFile file, String cluster) {}
 
     private final NodeHost host;
@@ -62,6 +72,10 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     private final Map<String, Kind> kinds;
     private final BiConsumer<String, RaftNode> onStart;
     private final Map<String, Known> known = new ConcurrentHashMap<>();
+
+    /** The fixed groups that had data here at the start; the program may start them much later, or never. */
+    private final Set<String> fixedOnDisk = ConcurrentHashMap.newKeySet();
+
     private final Catalog machine = new Catalog(this::wake);
     private final RaftNode catalog;
 
@@ -69,6 +83,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     private final String clusterName;
 
     private volatile @Nullable SerialTask task;
+    private volatile long probedNanos = System.nanoTime();
 
     /** Starts the group of the catalog. */
     ManagedGroups(NodeHost host, HostedGroups groups, Map<String, Kind> kinds, BiConsumer<String, RaftNode> onStart)
@@ -95,22 +110,29 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                                 node, own.spoolDirectory(), host.budgets().clients(), () -> noRestore),
                         Optional.empty()));
         this.clusterName = catalog.served().report().clusterName().replaceFirst("/" + Catalog.NAME + "$", "");
+        host.catalogStarted();
+        catalog.lifecycle().onStop(() -> {
+            if (catalog.lifecycle().cause().orElse(null) instanceof FoundingGuard.SecondLogException cause) {
+                // The other groups are those of the second cluster.
+                groups.all().values().forEach(group -> group.haltWith(cause));
+            }
+        });
     }
 
     /** Reopens the groups that have data here, and begins to follow the catalog. One that cannot start leaves the others running. */
     void start() throws NodeException {
-        for (String name : groups.onDisk()) {
+        Map<String, Birth> births = readDirectories();
+        Optional<CatalogProbe.Listing> listing = births.isEmpty() ? Optional.empty() : probe();
+        births.forEach((name, birth) -> {
             try {
-                Optional<GroupFile> file = GroupFile.read(directory(name));
-                Optional<Birth> birth = file.isEmpty() ? Optional.empty() : DataDirectory.birth(directory(name));
-                if (birth.isPresent()) {
-                    known.put(name, new Known(file.get(), birth.get().cluster()));
-                    start(name, file.get(), Map.of(), birth.get());
+                GroupFile file = requireNonNull(known.get(name)).file;
+                if (listing.isEmpty() || mayRun(name, file, listing.get())) {
+                    start(name, file, Map.of(), birth);
                 }
             } catch (IOException | RuntimeException failure) {
-                logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, failure.getMessage());
+                logCannotStart(name, failure);
             }
-        }
+        });
         CatalogCommand.Register self =
                 new CatalogCommand.Register(status().self().value(), config.name(), new TreeSet<>(kinds.keySet()));
         ReconcilePlanner plan = new ReconcilePlanner(clusterName, self);
@@ -121,7 +143,78 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 .add(config.name() + " [GROUP] the snapshot of the catalog", this::needsSnapshot, () -> {
                     var unusedResult = catalog.takeSnapshot();
                 });
+        var unusedProbe = host.checks()
+                .add(config.name() + " [GROUP] the check of its removal", this::needsProbe, this::checkRemoval);
         wake();
+    }
+
+    /** Notes which groups have data here, and returns the identities of those of the catalog. */
+    private Map<String, Birth> readDirectories() throws NodeException {
+        Map<String, Birth> births = new TreeMap<>();
+        for (String name : groups.onDisk()) {
+            try {
+                Optional<GroupFile> file = GroupFile.read(directory(name));
+                Optional<Birth> birth = DataDirectory.birth(directory(name));
+                if (birth.isPresent() && file.isPresent()) {
+                    known.put(name, new Known(file.get(), birth.get().cluster()));
+                    births.put(name, birth.get());
+                } else if (birth.isPresent() && !name.equals(Catalog.NAME)) {
+                    fixedOnDisk.add(name);
+                }
+            } catch (IOException | RuntimeException failure) {
+                logCannotStart(name, failure);
+            }
+        }
+        return births;
+    }
+
+    private void logCannotStart(String name, Exception failure) {
+        logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, failure.getMessage());
+    }
+
+    private Optional<CatalogProbe.Listing> probe() {
+        probedNanos = System.nanoTime();
+        return new CatalogProbe(host.security().peers(), host.background())
+                .ask(status(), catalog.served().report().cluster());
+    }
+
+    /**
+     * Returns whether a group may run. One that a removed node will never get a leftover for is deleted here. A recovered catalog
+     * may lack a group that was not deleted, so it deletes nothing.
+     */
+    private boolean mayRun(String name, GroupFile file, CatalogProbe.Listing listing) throws IOException {
+        boolean isRecovered = status().configuration().recoveries() > 0;
+        if (!listing.isRemoved()) {
+            return isRecovered || !listing.hasOther(name, file.id());
+        }
+        boolean isListed = listing.has(name, file.id());
+        if (!isListed && !isRecovered) {
+            delete(name);
+        }
+        return isListed;
+    }
+
+    /** A node that no leader of the catalog contacts may have been removed. */
+    private boolean needsProbe() {
+        return !known.isEmpty()
+                && !catalog.isStopping()
+                && status().leader().isNone()
+                && System.nanoTime() - probedNanos >= PROBE_NANOS;
+    }
+
+    private void checkRemoval() {
+        Map<String, Known> before = new TreeMap<>(known);
+        probe().filter(CatalogProbe.Listing::isRemoved)
+                .ifPresent(listing -> before.forEach((name, group) -> {
+                    try {
+                        if (group.equals(known.get(name)) && !mayRun(name, group.file, listing)) {
+                            groups.abandon(name);
+                        }
+                    } catch (IOException failure) {
+                        logger.warn(
+                                "{} [GROUP] cannot delete the group {}: {}", config.name(), name, failure.getMessage());
+                    }
+                }));
     }
 
     private boolean needsSnapshot() {
@@ -134,7 +227,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         return GroupsDirectory.of(config.data(), group);
     }
 
-    private void wake() {
+    /** Lets the node compare its groups with the catalog now. */
+    void wake() {
         SerialTask started = task;
         if (started != null) {
             started.wake();
@@ -227,10 +321,60 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     }
 
     @Override
-    public Map<String, Local> all() {
+    public Inventory inventory() {
         Map<String, Local> all = new HashMap<>();
         known.forEach((name, group) -> all.put(name, local(name, group)));
-        return all;
+        return new Inventory(all, fixed(), founders());
+    }
+
+    private Set<String> fixed() {
+        fixedOnDisk.removeIf(name -> groups.find(name).isPresent() || !Files.exists(directory(name)));
+        Set<String> names = new TreeSet<>(fixedOnDisk);
+        for (String name : groups.all().keySet()) {
+            if (!has(name) && !name.equals(Catalog.NAME)) {
+                names.add(name);
+            }
+        }
+        return names;
+    }
+
+    private List<Founder> founders() {
+        List<Founder> founders = new ArrayList<>();
+        groups.all().forEach((name, group) -> {
+            Status status = group.engine().monitor().published();
+            if (FoundingGuard.isUnfounded(status) && !group.isStopping() && !name.equals(Catalog.NAME)) {
+                boolean isEmpty = status.lastIndex() < status.firstIndex();
+                founders.add(
+                        new Founder(name, isEmpty, group.engine().founding().isPermitted()));
+            }
+        });
+        return founders;
+    }
+
+    @Override
+    public void permitFounding(String group, boolean isPermitted) {
+        groups.find(group).ifPresent(found -> found.engine().founding().permit(isPermitted));
+    }
+
+    @Override
+    public void stop(String group) {
+        logger.warn(
+                "{} [GROUP] stops its copy of the group {}, and keeps the data: another group has that name now",
+                config.name(),
+                group);
+        groups.abandon(group);
+    }
+
+    @Override
+    public OptionalLong logIdAt(String port, String group) {
+        try {
+            String member = Addresses.inGroup(URI.create(port), group).toString();
+            return OptionalLong.of(host.security().peers().status(member).number("logId", 0));
+        } catch (PeerApiClient.RefusedException noSuchGroup) {
+            return OptionalLong.of(0);
+        } catch (IOException unreachable) {
+            return OptionalLong.empty();
+        }
     }
 
     private Local local(String name, Known group) {

@@ -83,6 +83,7 @@ final class NodeHost implements AutoCloseable {
     private final LeadershipDrain drain;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable HttpServer server;
+    private volatile boolean hasCatalog;
 
     private NodeHost(NodeConfig config, boolean isPlain) throws NodeException {
         String name = config.name();
@@ -179,6 +180,15 @@ final class NodeHost implements AutoCloseable {
     /** Returns whether the only group is at {@code /}, so that its end is the end of this host. */
     boolean isPlain() {
         return isPlain;
+    }
+
+    /** Records that the group of the catalog runs here. Every later group needs its permit to found a log. */
+    void catalogStarted() {
+        hasCatalog = true;
+    }
+
+    boolean hasCatalog() {
+        return hasCatalog;
     }
 
     /** Returns the HTTP server, once it listens; empty if the application provides one. */

@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * others do not matter to it. Clients reach it at {@code http://HOST:PORT/groups/NAME}. The nodes share the work: each
  * leads about as many groups as the others, unless its {@linkplain NodeConfig.Builder#priority priority} is lower.
  *
+ * <p>At a node that also has kinds, a new group is founded only after the catalog has its name, so its very first start needs a
+ * majority of all nodes.
+ *
  * <p>Or register kinds of state machines with the {@link #builder}, and {@link #create}, {@link #move} and {@link #remove} groups while
  * the cluster runs.
  *
@@ -239,6 +242,7 @@ public final class RaftGroups implements AutoCloseable {
             return groups.start(name, () -> start.with(config.inGroup(name, isMember)));
         } finally {
             locator.opened();
+            managed.ifPresent(ManagedGroups::wake);
         }
     }
 
@@ -328,6 +332,11 @@ public final class RaftGroups implements AutoCloseable {
     /** Returns a group that was started here. */
     public Optional<RaftNode> find(String name) {
         return managed.isPresent() && name.equals(Catalog.NAME) ? Optional.empty() : groups.find(name);
+    }
+
+    /** Returns the group of the catalog, which {@link #find} hides. */
+    Optional<RaftNode> catalog() {
+        return groups.find(Catalog.NAME);
     }
 
     /** Completes when the node is closed. Fails with the cause if a group halts and no other one runs. */

@@ -782,12 +782,21 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         });
     }
 
+    /** Halts the node in the next step of its loop. */
+    void haltWith(RuntimeException cause) {
+        engine.loop().execute(() -> {
+            throw cause;
+        });
+    }
+
+    GroupLifecycle lifecycle() {
+        return lifecycle;
+    }
+
     /** Halts the node because its data is wrong, and makes all later starts with it fail. */
     private void haltForWrongData(String reason) {
         directory.ifPresent(data -> data.condemn(reason));
-        engine.loop().execute(() -> {
-            throw new IllegalStateException(reason);
-        });
+        haltWith(new IllegalStateException(reason));
     }
 
     /**

@@ -54,6 +54,19 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
             return known == null ? node : known.name();
         }
 
+        /** Returns the names of the nodes whose programs start a group with this name by themselves. */
+        List<String> nodesWithFixed(String group) {
+            return nodes.values().stream()
+                    .filter(node -> node.hasFixed(group))
+                    .map(Register::name)
+                    .toList();
+        }
+
+        /** Returns whether a group of the catalog has this name, or a deleted one that may still serve. */
+        boolean isTaken(String group) {
+            return groups.containsKey(group) || mayServeDeleted(group);
+        }
+
         public Stream<Leftover> leftoversOf(String group) {
             return leftovers.stream().filter(leftover -> leftover.group().equals(group));
         }
@@ -178,7 +191,7 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         Register known = next.nodes.get(node);
         if (known != null && !known.kinds().contains(kind)) {
             return "the node " + next.name(node) + " has no state machine of the kind " + kind + ", only "
-                    + known.kinds() + "; name one of these, or register the kind in its program";
+                    + known.machineKinds() + "; name one of these, or register the kind in its program";
         }
         long count = next.groups.values().stream()
                         .filter(group -> group.members().has(node)

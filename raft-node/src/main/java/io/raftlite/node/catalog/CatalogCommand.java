@@ -1,14 +1,38 @@
 package io.raftlite.node.catalog;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * A command of the {@link Catalog}. All are idempotent. They are stored in logs, so their names and components must not
  * change.
  */
 public sealed interface CatalogCommand {
-    /** A node registers its name, and the kinds of state machines that its program has. */
-    record Register(String node, String name, SortedSet<String> kinds) implements CatalogCommand {}
+    /**
+     * A node registers its name, the kinds of state machines that its program has, and the names of its fixed groups.
+     *
+     * @param kinds also has {@code fixed:NAME} for each fixed group, because release 1.2 refuses a record with another component.
+     *     No kind has a colon
+     */
+    record Register(String node, String name, SortedSet<String> kinds) implements CatalogCommand {
+        private static final String FIXED = "fixed:";
+
+        Register withFixed(Collection<String> groups) {
+            SortedSet<String> all = new TreeSet<>(kinds);
+            groups.forEach(group -> all.add(FIXED + group));
+            return new Register(node, name, all);
+        }
+
+        boolean hasFixed(String group) {
+            return kinds.contains(FIXED + group);
+        }
+
+        List<String> machineKinds() {
+            return kinds.stream().filter(kind -> !kind.startsWith(FIXED)).toList();
+        }
+    }
 
     /** A node has left the cluster, so nobody waits for it to delete its leftovers. */
     record Forget(String node) implements CatalogCommand {}

@@ -107,10 +107,22 @@ public final class GroupAdmin {
                     if (target.mayHaveBeenDeleted(state)) {
                         throw new CatalogChanged(name);
                     }
+                    requireNotFixed(state, name);
                     return Optional.of(new CatalogCommand.Create(entry(name, kind, founders(state, name, on))));
                 },
                 state -> state.group(name).filter(GroupEntry::isFounded).isPresent(),
                 wait);
+    }
+
+    private static void requireNotFixed(Catalog.State state, String name) {
+        List<String> nodes = state.nodesWithFixed(name);
+        if (!nodes.isEmpty() && state.group(name).filter(GroupEntry::isFounded).isEmpty()) {
+            throw new Rejected(
+                    Rejected.Reason.CONFLICT,
+                    "the programs of " + nodes + " start a group " + name + " by themselves; "
+                            + (state.group(name).isPresent() ? "delete the one that was created, and " : "")
+                            + "choose another name");
+        }
     }
 
     private SortedMap<String, String> founders(Catalog.State state, String name, Collection<String> on) {

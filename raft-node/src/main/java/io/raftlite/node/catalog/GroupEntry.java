@@ -92,8 +92,12 @@ public record GroupEntry(
         return members.index >= 0;
     }
 
-    /** Returns whether a member without data bootstraps with the first configuration. Any other one joins with none. */
-    boolean isFoundedBy(String node) {
+    /**
+     * Returns whether a member without data is a founder at its first start. It gets the first configuration, so that it can vote
+     * before a leader has recorded its incarnation; whether it may also found a log is up to the {@link FoundingPlanner}. Any other
+     * member joins with no configuration.
+     */
+    boolean isNewFounder(String node) {
         return founders.containsKey(node) && members.unbound.contains(node) && members.recoveries == 0;
     }
 

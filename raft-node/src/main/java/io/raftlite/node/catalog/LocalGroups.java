@@ -4,28 +4,59 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.Status;
 import io.raftlite.node.storage.Birth;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The groups of one node that were created through the catalog, without those that its program starts by itself. */
+/** The groups of one node: those that were created through the catalog, and the fixed ones that its program starts by itself. */
 public interface LocalGroups {
     /**
-     * A group that has data here.
+     * A group of the catalog that has data here.
      *
      * @param cluster its cluster id
      * @param status empty if it does not run
      */
     record Local(GroupFile file, String cluster, Optional<Status> status) {}
 
-    /** Returns the groups by name, without blocking. */
-    Map<String, Local> all();
+    /**
+     * A group of either sort that runs here in its first configuration.
+     *
+     * @param isEmpty whether its log has no entry
+     * @param mayFound whether it has the permit to found a log
+     */
+    record Founder(String group, boolean isEmpty, boolean mayFound) {}
+
+    /**
+     * The groups of a node at one moment.
+     *
+     * @param created those of the catalog, by name
+     * @param fixed the names of the fixed ones that run here, or have data
+     */
+    record Inventory(Map<String, Local> created, Set<String> fixed, List<Founder> founders) {}
+
+    Inventory inventory();
+
+    /** Gives or takes the permit to found a log. A group starts without it. */
+    void permitFounding(String group, boolean isPermitted);
 
     /** Creates the data of a group, and starts it; blocks. */
     void create(GroupEntry group, Birth birth) throws IOException;
+
+    /** Closes a group, and keeps its data; blocks. */
+    void stop(String group);
 
     /** Closes a group, and deletes its data; blocks. Does nothing if there is none. */
     void delete(String group) throws IOException;
 
     CompletableFuture<?> change(String group, ConfigurationChange change);
+
+    /**
+     * Asks another node for the committed log id of its copy of a group; blocks.
+     *
+     * @return 0 if it has none; empty if the node does not respond
+     */
+    OptionalLong logIdAt(String port, String group);
 }

@@ -15,6 +15,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Decides what one node must do to match the catalog. The steps are safe only for a state that was read linearizably: a node that
  * replays the catalog's log passes through states in which a deleted group exists, or a live one is a leftover.
  *
- * <p>Data is deleted only for a {@link Leftover}, never because the catalog lacks a group: it may have been recovered from an old copy.
+ * <p>Data is deleted only for a {@link Leftover}, never because the catalog lacks a group: it may have been recovered from an old
+ * copy. The one exception is a node whose leftovers the catalog has forgotten, because that node was removed.
  *
  * <p>Not thread-safe.
  */
@@ -37,10 +39,29 @@ public final class ReconcilePlanner {
     public sealed interface Step {}
 
     /** Creates the data of a group here, and starts it. */
-    public record Start(GroupEntry group, Birth birth) implements Step {}
+    public record Start(GroupEntry group, Birth birth, boolean mayFound) implements Step {}
 
-    /** Deletes the data of a group here, and then confirms that. */
-    public record Drop(Leftover leftover) implements Step {}
+    /** Gives or takes the permit to found the log of a group. */
+    public record Permit(String group, boolean mayFound) implements Step {}
+
+    /** Reports why a fixed group is not founded. */
+    public record Refuse(String group, String reason) implements Step {}
+
+    /**
+     * Deletes the data of a group here, and then confirms that.
+     *
+     * @param successors if the group has moved away, the members of which one must show that it has the same log
+     */
+    public record Drop(Leftover leftover, Optional<Successors> successors) implements Step {}
+
+    /** The addresses of the nodes that have taken over the log with this id. */
+    public record Successors(long logId, Collection<String> ports) {}
+
+    /** Deletes the data of a deleted group for which the catalog has no leftover any more. */
+    public record Discard(String group) implements Step {}
+
+    /** Closes a group whose name belongs to another one, and keeps its data. */
+    public record Stop(String group) implements Step {}
 
     /** Changes the members of a group that this node leads. */
     public record Change(String group, ConfigurationChange change) implements Step {}
@@ -66,13 +87,30 @@ public final class ReconcilePlanner {
      *
      * @param catalog the status of the catalog's own group at this node
      */
-    public List<Step> steps(Catalog.State state, Status catalog, Map<String, Local> locals) {
+    public List<Step> steps(Catalog.State state, Status catalog, LocalGroups.Inventory groups) {
         List<Step> steps = new ArrayList<>();
         if (!catalog.configuration().contains(catalog.self())) {
             return steps;
         }
-        if (!self.equals(state.nodes().get(self.node()))) {
-            steps.add(new Submit(self));
+        Map<String, Local> locals = groups.created();
+        boolean isRecovered = catalog.configuration().recoveries() > 0;
+        Register registered = state.nodes().get(self.node());
+        if (registered == null && !isRecovered && state.deleteIndex() > 0) {
+            // This node may have been removed and added again, which has dropped its leftovers.
+            locals.forEach((name, local) -> {
+                if (!isListed(state, name, local)) {
+                    steps.add(new Discard(name));
+                }
+            });
+            if (!steps.isEmpty()) {
+                return steps;
+            }
+        }
+        Register wanted = self.withFixed(groups.fixed().stream()
+                .filter(name -> !state.isTaken(name) || (registered != null && registered.hasFixed(name)))
+                .toList());
+        if (!wanted.equals(registered)) {
+            steps.add(new Submit(wanted));
         }
         if (isStableLeader(catalog)) {
             forgetRemovedNodes(state, catalog.configuration(), steps);
@@ -89,16 +127,34 @@ public final class ReconcilePlanner {
         }
         for (GroupEntry group : ownGroups(state)) {
             if (!locals.containsKey(group.name()) && !blocked.contains(group.name())) {
-                steps.add(new Start(group, birth(group)));
+                steps.add(new Start(group, birth(group), FoundingPlanner.mayFound(state, group, true)));
             }
         }
+        for (LocalGroups.Founder founder : groups.founders()) {
+            Local local = locals.get(founder.group());
+            (local == null
+                            ? FoundingPlanner.ofFixed(state, founder, self.node())
+                            : FoundingPlanner.ofCreated(state, founder, local))
+                    .ifPresent(steps::add);
+        }
         locals.forEach((name, local) -> {
-            if (!blocked.contains(name)
-                    && local.status().filter(ReconcilePlanner::isStableLeader).isPresent()) {
+            if (blocked.contains(name) || local.status().isEmpty()) {
+                return;
+            }
+            // A recovered catalog may list a group that was deleted since, in place of the one that has the name now.
+            if (!isRecovered && state.group(name).isPresent() && !isListed(state, name, local)) {
+                steps.add(new Stop(name));
+            } else if (isStableLeader(local.status().get())) {
                 lead(state, catalog.configuration(), name, local).ifPresent(steps::add);
             }
         });
         return steps;
+    }
+
+    private static boolean isListed(Catalog.State state, String name, Local local) {
+        return state.group(name)
+                .filter(group -> group.id().equals(local.file().id()))
+                .isPresent();
     }
 
     @SuppressWarnings("ReferenceEquality") // Each change of the catalog makes a new state, and equals would scan it.
@@ -134,12 +190,11 @@ public final class ReconcilePlanner {
     private Optional<Step> resolve(Catalog.State state, Leftover leftover, Map<String, Local> locals) {
         Local local = locals.get(leftover.group());
         if (local == null) {
-            return Optional.of(new Drop(leftover));
+            return Optional.of(new Drop(leftover, Optional.empty()));
         }
         if (leftover.isOfDeletedGroup()) {
             // The group may have lost voters since its last report. A majority of the earlier ones has that change in
-            // its log,
-            // so the catalog learns of it before enough of them have deleted their data.
+            // its log, so the catalog learns of it before enough of them have deleted their data.
             int quorum = local.status()
                     .map(status -> status.configuration().voters().size())
                     .filter(voters -> voters > 0)
@@ -148,7 +203,7 @@ public final class ReconcilePlanner {
             return Optional.of(
                     quorum < leftover.quorum()
                             ? new Submit(new CatalogCommand.Shrunk(leftover, quorum))
-                            : new Drop(leftover));
+                            : new Drop(leftover, Optional.empty()));
         }
         if (isAheadOfRecovery(state, leftover, local)) {
             return Optional.empty();
@@ -168,7 +223,21 @@ public final class ReconcilePlanner {
                                 status.configurationIndex() > members.get().index()
                                         && status.configuration().contains(status.self()))
                         .isPresent();
-        return isAhead ? Optional.empty() : Optional.of(new Drop(leftover));
+        return isAhead
+                ? Optional.empty()
+                : Optional.of(new Drop(leftover, members.flatMap(known -> successors(known, local))));
+    }
+
+    /**
+     * Returns who must have the log of a copy that was moved away. The catalog compares reports by their indexes, and its records
+     * have no room for a log id, so this check keeps the report of a second log from deleting the first. The survivors of a
+     * recovery may derive different ids, and nobody founds their cluster again.
+     */
+    private static Optional<Successors> successors(Membership members, Local local) {
+        return local.status()
+                .filter(status -> status.logId() != 0 && members.recoveries() == 0)
+                .map(status ->
+                        new Successors(status.logId(), members.addresses().values()));
     }
 
     /**
@@ -198,7 +267,7 @@ public final class ReconcilePlanner {
                 clusterName + "/" + group.name(),
                 group.members().cluster(),
                 NodeId.of(self.node()),
-                group.isFoundedBy(self.node()) ? Configuration.ofMembers(founders) : Configuration.EMPTY);
+                group.isNewFounder(self.node()) ? Configuration.ofMembers(founders) : Configuration.EMPTY);
     }
 
     private static String address(String port, GroupEntry group) {

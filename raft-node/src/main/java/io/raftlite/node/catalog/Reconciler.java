@@ -4,8 +4,11 @@ import io.raftlite.node.calls.Calls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -14,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /** Executes the {@link ReconcilePlanner} of a node. A step that fails is planned again, so it only needs to be logged. */
 public final class Reconciler {
     private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
+    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
     private final String name;
     private final ReconcilePlanner planner;
@@ -22,6 +26,9 @@ public final class Reconciler {
 
     /** The failures of the last run, by group, so that each is logged once. */
     private Map<String, String> failures = Map.of();
+
+    /** The nodes that have not responded in this run, so that a thousand groups do not each wait for them. */
+    private final Set<String> unreachable = new HashSet<>();
 
     public Reconciler(String name, ReconcilePlanner planner, CatalogGroup catalog, LocalGroups groups) {
         this.name = name;
@@ -35,6 +42,7 @@ public final class Reconciler {
         if (steps(catalog.state()).isEmpty()) {
             return;
         }
+        unreachable.clear();
         Map<String, String> failed = new HashMap<>();
         List<CompletableFuture<?>> open = new ArrayList<>();
         try {
@@ -58,7 +66,7 @@ public final class Reconciler {
     }
 
     private List<ReconcilePlanner.Step> steps(Catalog.State state) {
-        return planner.steps(state, catalog.status(), groups.all());
+        return planner.steps(state, catalog.status(), groups.inventory());
     }
 
     private CompletableFuture<?> execute(ReconcilePlanner.Step step, Map<String, String> failed) {
@@ -68,28 +76,66 @@ public final class Reconciler {
         if (step instanceof ReconcilePlanner.Change change) {
             return groups.change(change.group(), change.change());
         }
-        String group = step instanceof ReconcilePlanner.Start start
-                ? start.group().name()
-                : ((ReconcilePlanner.Drop) step).leftover().group();
-        try {
-            if (step instanceof ReconcilePlanner.Start start) {
+        if (step instanceof ReconcilePlanner.Drop drop) {
+            boolean isDropped = attempt("delete", drop.leftover().group(), failed, () -> drop(drop));
+            return isDropped ? execute(ReconcilePlanner.confirm(drop.leftover()), failed) : DONE;
+        }
+        if (step instanceof ReconcilePlanner.Start start) {
+            attempt("start", start.group().name(), failed, () -> {
                 groups.create(start.group(), start.birth());
-            } else if (step instanceof ReconcilePlanner.Drop drop) {
-                groups.delete(group);
-                return execute(ReconcilePlanner.confirm(drop.leftover()), failed);
-            }
-        } catch (IOException | RuntimeException failure) {
-            failed.put(group, failure.toString());
-            if (!failure.toString().equals(failures.get(group))
-                    && !Thread.currentThread().isInterrupted()) {
-                logger.warn(
-                        "{} [GROUP] cannot {} the group {}, and tries again: {}",
-                        name,
-                        step instanceof ReconcilePlanner.Start ? "start" : "delete",
-                        group,
-                        failure.getMessage());
+                groups.permitFounding(start.group().name(), start.mayFound());
+            });
+        } else if (step instanceof ReconcilePlanner.Discard discard) {
+            attempt("delete", discard.group(), failed, () -> groups.delete(discard.group()));
+        } else if (step instanceof ReconcilePlanner.Permit permit) {
+            groups.permitFounding(permit.group(), permit.mayFound());
+        } else if (step instanceof ReconcilePlanner.Refuse refuse) {
+            fail("found", refuse.group(), refuse.reason(), failed);
+        } else if (step instanceof ReconcilePlanner.Stop stop) {
+            groups.stop(stop.group());
+        }
+        return DONE;
+    }
+
+    private void drop(ReconcilePlanner.Drop drop) throws IOException {
+        String group = drop.leftover().group();
+        if (drop.successors().filter(others -> !hasLog(others, group)).isPresent()) {
+            throw new IOException("none of its members shows that it has the log of this copy");
+        }
+        groups.delete(group);
+    }
+
+    private boolean hasLog(ReconcilePlanner.Successors successors, String group) {
+        for (String port : successors.ports()) {
+            OptionalLong logId = unreachable.contains(port) ? OptionalLong.empty() : groups.logIdAt(port, group);
+            if (logId.isEmpty()) {
+                unreachable.add(port);
+            } else if (logId.getAsLong() == successors.logId()) {
+                return true;
             }
         }
-        return CompletableFuture.completedFuture(true);
+        return false;
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    /** Runs an action on the data of a group, and returns whether it has succeeded. */
+    private boolean attempt(String verb, String group, Map<String, String> failed, Action action) {
+        try {
+            action.run();
+            return true;
+        } catch (IOException | RuntimeException failure) {
+            fail(verb, group, String.valueOf(failure.getMessage()), failed);
+            return false;
+        }
+    }
+
+    private void fail(String verb, String group, String reason, Map<String, String> failed) {
+        failed.put(group, reason);
+        if (!reason.equals(failures.get(group)) && !Thread.currentThread().isInterrupted()) {
+            logger.warn("{} [GROUP] cannot {} the group {}, and tries again: {}", name, verb, group, reason);
+        }
     }
 }

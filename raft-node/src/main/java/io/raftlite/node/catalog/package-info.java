@@ -8,6 +8,7 @@
  *   {@link GroupAdmin}        create, move and delete, for Java and for {@link CatalogRoutes}
  *   {@link GroupTarget}       the group that such an operation is meant for
  *   {@link ReconcilePlanner}  what a node must do to match the catalog
+ *   {@link FoundingPlanner}   which of its groups may found a log
  *   {@link Reconciler}        does that, with the node's {@link LocalGroups}
  *   {@link GroupFile}         lets a node reopen a group without the catalog
  * </pre>

@@ -1,5 +1,6 @@
 package io.raftlite.node.members;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
@@ -33,6 +34,16 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
                 new PeerReport(member, json.get("disk") instanceof JsonObject own ? own : new JsonObject(), askedNanos);
         long freeBytes = disk.number("freeBytes", 0);
         return freeBytes == 0 ? 0 : freeBytes + disk.number("trashBytes", 0);
+    }
+
+    /** Returns whether it lists members, and this one is not among them. */
+    public boolean lacksMember(NodeId id) {
+        return json.get("members") instanceof JsonArray members
+                && members.asList().stream()
+                        .noneMatch(one -> one instanceof JsonObject other
+                                && new PeerReport(member, other, askedNanos)
+                                        .text("id")
+                                        .equals(id.value()));
     }
 
     /** Returns whether it is the report of this member of this cluster. */

@@ -36,6 +36,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String PROBE = "check";
     private static final String DELETED = "deleted";
     private static final String WRONG = "wrong-data";
+    private static final String WIPED = "wiped";
     private static final String TEMPORARY = ".tmp";
     private static final Pattern LEFTOVER =
             Pattern.compile("(" + UPLOAD + "|" + PROBE + "|" + DELETED + ")\\d{1,20}\\" + TEMPORARY);
@@ -201,10 +202,29 @@ public final class DataDirectory implements AutoCloseable {
     /** Makes all later starts fail with {@code reason}, until somebody deletes the file. */
     public void condemn(String reason) {
         try {
-            Files.writeString(directory.resolve(WRONG), reason + "\n");
+            mark(WRONG, reason);
         } catch (IOException failure) {
             logger.warn("[DISK] {} can still be used, although {}", directory, reason, failure);
         }
+    }
+
+    /** Records that a member knows this node with another disk, so that {@link #isWiped} holds after a restart too. */
+    public void markWiped(String reason) throws IOException {
+        mark(WIPED, reason);
+    }
+
+    /** Returns whether {@link #markWiped} was called: the cluster had a log before this directory was created. */
+    public boolean isWiped() {
+        return Files.exists(directory.resolve(WIPED));
+    }
+
+    private void mark(String name, String reason) throws IOException {
+        Disk disk = new FileDisk(directory, diskFailure::complete);
+        try (Disk.File file = disk.create(name)) {
+            file.write(0, StandardCharsets.UTF_8.encode(reason + "\n"));
+            file.fsync();
+        }
+        disk.fsyncDirectory();
     }
 
     private static void requireNotCondemned(Path directory) throws IOException {

@@ -1,0 +1,113 @@
+package io.raftlite.node;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.raftlite.Status;
+import io.raftlite.node.catalog.CatalogRoutes;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.members.PeerReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the other nodes which groups exist, for a node whose own copy of the catalog cannot say that: it has just started, or it was
+ * removed and gets no more entries. Such a node may have a majority of a group that was deleted, and whose name is in use again.
+ */
+final class CatalogProbe {
+    /**
+     * The groups in a copy of the catalog that has seen the creation of all groups at this node.
+     *
+     * @param ids the id of each group, by its name
+     * @param isRemoved whether this node is no member any more, so that no leftover tells it of a delete
+     */
+    record Listing(Map<String, String> ids, boolean isRemoved) {
+        boolean has(String group, String id) {
+            return id.equals(ids.get(group));
+        }
+
+        boolean hasOther(String group, String id) {
+            return ids.containsKey(group) && !has(group, id);
+        }
+    }
+
+    private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(2);
+
+    private final PeerApiClient peers;
+    private final Executor background;
+
+    CatalogProbe(PeerApiClient peers, Executor background) {
+        this.peers = peers;
+        this.background = background;
+    }
+
+    /**
+     * Asks all other members at once; blocks for a few seconds at most. Empty if none responds that knows enough.
+     *
+     * @param own the status of the catalog's group at this node
+     * @param cluster that group's cluster id
+     */
+    Optional<Listing> ask(Status own, String cluster) {
+        List<CompletableFuture<Optional<PeerReport>>> reports = PeerApiClient.others(own).stream()
+                .map(member -> CompletableFuture.supplyAsync(() -> peers.tryStatus(member), background))
+                .toList();
+        return reports.stream()
+                .flatMap(report -> report.join().stream())
+                .filter(report -> report.text("clusterId").equals(cluster) && isSameLog(report, own))
+                .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
+                .max(Comparator.comparingLong(CatalogProbe::applied))
+                .flatMap(report -> list(report, showsRemoval(report, own)));
+    }
+
+    /** Nobody founds a recovered cluster again, and its members may derive different log ids. */
+    private static boolean isSameLog(PeerReport report, Status own) {
+        return own.configuration().recoveries() > 0
+                || report.number("logId", 0) == own.configuration().logId();
+    }
+
+    private static long applied(PeerReport report) {
+        return report.number("appliedIndex", 0);
+    }
+
+    /**
+     * Returns whether a member has applied a configuration without this node, which is no older than the one here. If that lacks
+     * this node too, it may be from before the node was added, so only the leader is believed.
+     */
+    private static boolean showsRemoval(PeerReport report, Status own) {
+        long index = report.number("configurationIndex", 0);
+        return index >= own.configurationIndex()
+                && index <= applied(report)
+                && report.lacksMember(own.self())
+                && (own.configuration().contains(own.self())
+                        || report.text("role").equals("leader"));
+    }
+
+    private Optional<Listing> list(PeerReport member, boolean isRemoved) {
+        try {
+            Map<String, String> ids = new HashMap<>();
+            JsonObject catalog = peers.get(Addresses.port(member.member()) + CatalogRoutes.GROUPS, LIST_TIMEOUT);
+            for (JsonElement element : catalog.getAsJsonArray("groups")) {
+                JsonObject group = element.getAsJsonObject();
+                ids.put(group.get("name").getAsString(), group.get("id").getAsString());
+            }
+            // A member that has restarted since its status lists the groups of an earlier index while it replays its
+            // log.
+            boolean isSameStart =
+                    peers.status(member.member()).text(PeerReport.START_ID).equals(member.text(PeerReport.START_ID));
+            return isSameStart ? Optional.of(new Listing(ids, isRemoved)) : Optional.empty();
+        } catch (IOException | RuntimeException failure) {
+            logger.debug("[GROUP] {} does not list the groups", member.member(), failure);
+            return Optional.empty();
+        }
+    }
+}

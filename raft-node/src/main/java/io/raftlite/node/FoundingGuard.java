@@ -1,0 +1,160 @@
+package io.raftlite.node;
+
+import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.engine.EventLoop;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.replica.Replica;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether a founder may found a log. Its empty directory does not prove that there is none: the disk may have been wiped, or
+ * the others may have begun without it. So it founds nothing once a member has called it wiped, nor without the catalog's permit.
+ *
+ * <p>The only founder of a cluster needs no vote, so it may have begun before the first call of a member. It halts then. A majority
+ * that was founded again keeps running, and refuses the old members. Thread-safe.
+ */
+final class FoundingGuard {
+    /** The cause with which a node halts that has founded a second log. */
+    static final class SecondLogException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        private SecondLogException(String message) {
+            super(message);
+        }
+
+        @Override
+        public String toString() {
+            return String.valueOf(getMessage());
+        }
+    }
+
+    private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
+
+    private final NodeConfig config;
+    private final Birth birth;
+    private final long incarnation;
+    private final Optional<DataDirectory> directory;
+    private final EventLoop loop;
+    private volatile boolean isPermitted;
+
+    /** Confined to the loop, once that runs. */
+    private boolean isWiped;
+
+    FoundingGuard(
+            NodeConfig config,
+            Birth birth,
+            long incarnation,
+            Optional<DataDirectory> directory,
+            EventLoop loop,
+            boolean isPermitted) {
+        this.config = config;
+        this.birth = birth;
+        this.incarnation = incarnation;
+        this.directory = directory;
+        this.loop = loop;
+        this.isPermitted = isPermitted;
+        this.isWiped = directory.filter(DataDirectory::isWiped).isPresent();
+    }
+
+    /** Tells a new replica what it may do, before its loop starts. */
+    void start(Replica replica) {
+        update(replica);
+        if (isWiped && isUnfounded(replica.status())) {
+            warn("a member");
+        }
+    }
+
+    private void update(Replica replica) {
+        replica.allowFounding(isPermitted && !isWiped);
+    }
+
+    /** Returns whether this is a founder that has seen nothing of a log but no-ops, if any. */
+    static boolean isUnfounded(Status status) {
+        Configuration members = status.configuration();
+        return status.configurationIndex() == 0 && members.recoveries() == 0 && members.isVoter(status.self());
+    }
+
+    boolean isPermitted() {
+        return isPermitted;
+    }
+
+    /** Gives or takes the catalog's permit. */
+    void permit(boolean permitted) {
+        isPermitted = permitted;
+        loop.call(this::update);
+    }
+
+    /** Handles the news that a member knows this node with another disk. It happens once, so the loop may wait for the disk. */
+    void calledWiped(NodeId member, URI address) {
+        loop.call(replica -> {
+            Status status = replica.status();
+            if (hasFoundedAlone(status)) {
+                halt(member, address);
+            } else if (isUnfounded(status)) {
+                stopFounding(replica, "member " + member);
+            }
+        });
+    }
+
+    private void stopFounding(Replica replica, String caller) {
+        if (isWiped) {
+            return;
+        }
+        isWiped = true;
+        update(replica);
+        warn(caller);
+        try {
+            if (directory.isPresent()) {
+                directory.get().markWiped(caller + " knows this node with another disk, so it founds no cluster");
+            }
+        } catch (IOException failure) {
+            logger.warn("{} [DISK] may found a cluster again after a restart", config.name(), failure);
+        }
+    }
+
+    private void warn(String caller) {
+        logger.warn(
+                "{} [MEMBER] founds no cluster, because {} knows this node with another disk; remove it and add it again, or"
+                        + " recover the cluster with the members that have the data; to give that data up, stop all"
+                        + " nodes, and start them on empty directories",
+                config.name(),
+                caller);
+    }
+
+    /** Returns whether this disk has founded a log, or is about to, and still is its only voter. It may also replay such a log. */
+    private boolean hasFoundedAlone(Status status) {
+        List<NodeId> alone = List.of(birth.self());
+        Configuration now = status.configuration();
+        return birth.initial().voters().equals(alone)
+                && now.voters().equals(alone)
+                && now.recoveries() == 0
+                && (status.role() == Status.RoleName.CANDIDATE
+                        || now.member(birth.self()).orElseThrow().incarnation() == incarnation);
+    }
+
+    private void halt(NodeId member, URI address) {
+        String node = Addresses.port(address.toString());
+        String group = Addresses.groupAt(address);
+        boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
+        String reason = "member " + member + " at " + node
+                + " knows this node with another disk, so this node has founded a"
+                + " second " + (isWholeNode ? "cluster" : "group " + group)
+                + " beside the real one. It serves nothing more"
+                + (directory.isPresent() ? ", and keeps what it has taken in " + config.data() : "")
+                + ". To make it a member again: raft-client -e " + node + (isWholeNode ? "" : " --group " + group)
+                + " members remove " + birth.self() + "; then start it with --join " + node
+                + (directory.isEmpty() ? "" : isWholeNode ? " and an empty --data" : " and without that directory");
+        directory.ifPresent(data -> data.condemn(reason));
+        throw new SecondLogException(reason);
+    }
+}

@@ -1,0 +1,207 @@
+package io.raftlite.node;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import io.raftlite.node.store.OneNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster or group has one log, and a name one group, whatever an empty directory or an absent node believes. */
+class OneLogTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Duration QUICK = Duration.ofMillis(300);
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, URI> urls = new TreeMap<>();
+    private final Map<String, RaftNode> plain = new TreeMap<>();
+    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+
+    @BeforeEach
+    void choosePorts() throws IOException {
+        for (String id : List.of("A", "B", "C")) {
+            urls.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        plain.values().parallelStream().forEach(RaftNode::close);
+        nodes.values().parallelStream().forEach(RaftGroups::close);
+    }
+
+    private NodeConfig alone(String disk, Duration electionTimeout) {
+        return NodeConfig.builder("shop", "A", Map.of("A", urls.get("A")))
+                .data(directory.resolve(disk))
+                .electionTimeout(electionTimeout)
+                .build();
+    }
+
+    private NodeConfig joining(String id) {
+        return NodeConfig.joining(id, urls.get(id), urls.get("A"))
+                .data(directory.resolve(id))
+                .electionTimeout(QUICK)
+                .build();
+    }
+
+    private RaftNode startPlain(String id, NodeConfig config) throws NodeException {
+        plain.put(id, RaftNode.start(config, new Sum()));
+        return plain.get(id);
+    }
+
+    private RaftGroups startGroups(String id, NodeConfig config) throws NodeException {
+        nodes.put(id, RaftGroups.builder(config).kind("sum", name -> new Sum()).start());
+        return nodes.get(id);
+    }
+
+    private RaftGroups startFounder(String id) throws NodeException {
+        return startGroups(
+                id,
+                NodeConfig.builder("shop", id, urls)
+                        .data(directory.resolve(id))
+                        .electionTimeout(QUICK)
+                        .build());
+    }
+
+    private static long add(RaftNode node, long number) throws Exception {
+        node.ready().get(1, MINUTES);
+        return node.submit(Sum.number(number)).get(1, MINUTES).result().getLong(0);
+    }
+
+    private static void done(CompletableFuture<Boolean> operation) throws Exception {
+        assertThat(operation.get(2, MINUTES)).isTrue();
+    }
+
+    private static void awaitVoters(RaftNode node, int voters) {
+        await().atMost(WAIT)
+                .until(
+                        node::status,
+                        status -> status.configuration().voters().size() == voters
+                                && !status.configuration().isJoint()
+                                && status.commitIndex() >= status.configurationIndex());
+    }
+
+    /** Lets B join a cluster that A has founded alone, and stops both. */
+    private void growAndStop() throws Exception {
+        add(startPlain("A", alone("first disk", QUICK)), 1);
+        awaitVoters(startPlain("B", joining("B")), 2);
+        stop();
+    }
+
+    private RaftNode catalog(String node) {
+        return nodes.get(node).catalog().orElseThrow();
+    }
+
+    @Test
+    void a_wiped_founder_that_has_begun_alone_halts_at_the_call_of_a_member_and_starts_no_more() throws Exception {
+        growAndStop();
+        RaftNode wiped = startPlain("A", alone("second disk", QUICK));
+        assertThat(add(wiped, 10)).isEqualTo(10);
+
+        startPlain("B", joining("B"));
+
+        assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES))
+                .hasMessageContainingAll("founded a second cluster", "members remove A", "--join " + urls.get("B"));
+        wiped.close();
+        assertThatThrownBy(() -> startPlain("A", alone("second disk", QUICK)))
+                .hasMessageContaining("founded a second cluster");
+    }
+
+    @Test
+    void a_founder_that_was_called_wiped_founds_nothing_even_after_a_restart_without_any_member() throws Exception {
+        growAndStop();
+        startPlain("A", alone("second disk", Duration.ofMinutes(1)));
+        startPlain("B", joining("B"));
+        await().atMost(WAIT).until(() -> Files.exists(directory.resolve("second disk/wiped")));
+        stop();
+
+        RaftNode wiped = startPlain("A", alone("second disk", QUICK));
+        CompletableFuture<Long> term = new CompletableFuture<>();
+        wiped.engine().loop().call(replica -> {
+            replica.campaign();
+            term.complete(replica.status().term());
+        });
+
+        assertThat(term.get(1, MINUTES)).isZero();
+    }
+
+    @Test
+    void all_groups_of_a_second_catalog_halt_with_it() throws Exception {
+        startGroups("A", alone("first disk", QUICK));
+        startGroups("B", joining("B"));
+        awaitVoters(catalog("B"), 2);
+        stop();
+        RaftGroups wiped = startGroups("A", alone("second disk", QUICK));
+        done(wiped.create("orders", "sum", Set.of(), WAIT));
+
+        startGroups("B", joining("B"));
+
+        assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES)).hasMessageContaining("founded a second cluster");
+        assertThat(wiped.find("orders").orElseThrow().isStopping()).isTrue();
+    }
+
+    @Test
+    void the_name_of_a_fixed_group_is_refused_at_a_node_without_it() throws Exception {
+        RaftNode fixed = startFounder("A").group("orders", Set.of("A"), new Sum());
+        startFounder("C");
+        add(fixed, 1);
+        nodes.get("A").close();
+        startFounder("B");
+
+        assertThatThrownBy(() -> nodes.get("C")
+                        .create("orders", "sum", Set.of("C"), WAIT)
+                        .get(2, MINUTES))
+                .hasMessageContaining("the programs of [A] start a group orders");
+    }
+
+    @Test
+    void a_fixed_group_is_founded_only_when_no_created_one_has_its_name() throws Exception {
+        startFounder("A");
+        done(startFounder("C").create("orders", "sum", Set.of("C"), WAIT));
+
+        RaftNode fixed = nodes.get("A").group("orders", Set.of("A"), new Sum());
+        add(nodes.get("A").group("carts", Set.of("A"), new Sum()), 1);
+
+        assertThat(fixed.status().term()).isZero();
+        done(nodes.get("C").remove("orders", WAIT));
+        assertThat(add(fixed, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void a_node_that_was_removed_while_a_delete_waited_for_it_does_not_open_that_group() throws Exception {
+        startFounder("A");
+        startFounder("B");
+        done(startFounder("C").create("orders", "sum", Set.of("C"), WAIT));
+        done(nodes.get("C").create("carts", "sum", Set.of("C"), WAIT));
+        nodes.get("C").close();
+        CompletableFuture<Boolean> delete = nodes.get("A").remove("orders", WAIT);
+        catalog("A")
+                .change(new ConfigurationChange(List.of(new ConfigurationChange.Remove(NodeId.of("C"))), 0, false))
+                .get(1, MINUTES);
+        done(delete);
+        done(nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));
+
+        RaftGroups removed = startFounder("C");
+
+        assertThat(removed.groups()).containsOnlyKeys("carts");
+        assertThat(directory.resolve("C/groups/orders")).doesNotExist();
+    }
+}
