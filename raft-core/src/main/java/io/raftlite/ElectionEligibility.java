@@ -111,7 +111,7 @@ final class ElectionEligibility {
             server.logger()
                     .warn(
                             ServerLogger.Tag.MEMBER,
-                            "this server was removed by the configuration of index={}; stop it, or add it again",
+                            "this server was removed by the configuration of index={}; it starts no more elections",
                             index);
         }
     }

@@ -7,7 +7,6 @@ import io.raftlite.NodeId;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,12 +33,20 @@ final class TwoLogsChecker implements Observer {
     /** Checks that a server never stores a command without the knowledge that the id of its log is committed. */
     @Override
     public void onWrite(NodeId server, SimStorage storage, Ready.Persist persist) {
-        List<Entry> entries = persist.entries();
-        require(
-                persist.commitHint() > 0
-                        || persist.install().isPresent()
-                        || entries.stream().allMatch(entry -> entry.index() == 1 || entry.type() == Entry.Type.NO_OP),
-                () -> "a log has its id before its first command: " + server + " writes " + entries);
+        if (persist.commitHint() > 0 || persist.install().isPresent()) {
+            return;
+        }
+        for (Entry entry : persist.entries()) {
+            require(
+                    entry.type() == Entry.Type.NO_OP || isLogId(entry, storage.log()),
+                    () -> "a log has its id before its first command: " + server + " writes " + entry);
+        }
+    }
+
+    /** Returns whether an entry is the first configuration of a log, or repeats it. */
+    private static boolean isLogId(Entry entry, ModelLog log) {
+        return entry.type() == Entry.Type.CONFIGURATION
+                && entry.payload().equals(log.entry(1).payload());
     }
 
     @Override
