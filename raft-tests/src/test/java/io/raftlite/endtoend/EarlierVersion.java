@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * The jars of an earlier commit, built from this repository in a folder of the build's own.
  *
- * <p>Release 1.1 by default; another commit by {@code -Draft.earlier=COMMIT}.
+ * <p>Release 1.2 by default; another commit by {@code -Draft.earlier=COMMIT}.
  */
 record EarlierVersion(Path nodeJar, Path clientJar) {
-    private static final String COMMIT = System.getProperty("raft.earlier", "9a218d9d");
+    private static final String COMMIT = System.getProperty("raft.earlier", "d83af819");
 
     /** Builds the jars unless an earlier run has; skips the test where the commit is not available. */
     static EarlierVersion build() throws InterruptedException, IOException {

@@ -16,12 +16,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes with groups, of this version and an earlier one, on the same links. */
 @Tag("mixed")
@@ -58,13 +61,114 @@ class MixedGroupsTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private int written;
 
+    /** The nodes with run-time groups. */
+    private RealCluster cluster;
+
+    @BeforeEach
+    void choosePorts() {
+        cluster = new RealCluster(directory, 4, "--groups");
+        cluster.useIds();
+    }
+
     @AfterEach
     void endAll() {
         nodes.values().forEach(RunningProcess::close);
+        cluster.close();
+    }
+
+    /** A and B run the earlier release. Each client talks to a node of the other release. */
+    @ParameterizedTest
+    @CsvSource({"A, A", "A, C", "C, A", "C, C"})
+    void groups_are_created_moved_and_deleted_under_leaders_of_either_release(String catalogLeader, String groupLeader)
+            throws Exception {
+        EarlierVersion earlier = EarlierVersion.build();
+        cluster.version("A", earlier::nodeJar);
+        cluster.version("B", earlier::nodeJar);
+        cluster.startAll();
+        Client current = new Client(RealCluster.clientJar(), "B");
+        current.run("health --wait 1m --all");
+        current.run("--group _catalog transfer " + catalogLeader);
+
+        // The second round uses the name again.
+        for (Client client : List.of(current, new Client(earlier.clientJar(), "D"))) {
+            client.run("groups create orders --on A,B,C");
+            client.run("health --wait 1m --all");
+            client.run("--group orders transfer " + groupLeader);
+            assertThat(client.run("--group orders incr count")).isEqualTo("1");
+            client.run("groups move orders B D");
+            awaitDataOnlyAt("orders", "A", "C", "D");
+            client.run("groups move orders D B");
+            client.run("groups move orders " + groupLeader + " D");
+            assertThat(client.run("--group orders incr count")).isEqualTo("2");
+            client.run("groups delete orders --yes");
+            awaitDataOnlyAt("orders");
+        }
+    }
+
+    /** Each restart follows a kill, and a delete: so the earlier release also starts beside the trash of this one. */
+    @Test
+    void run_time_groups_are_upgraded_node_by_node_and_go_back() throws Exception {
+        EarlierVersion earlier = EarlierVersion.build();
+        cluster.names().forEach(name -> cluster.version(name, earlier::nodeJar));
+        cluster.startAll();
+        new Client(earlier.clientJar(), "A").run("groups create orders --on A,B,C");
+
+        for (Path jar : List.of(RealCluster.nodeJar(), earlier.nodeJar())) {
+            for (String name : cluster.names()) {
+                cluster.process(name).kill();
+                cluster.version(name, () -> jar);
+                cluster.start(name);
+                Client client = new Client(RealCluster.clientJar(), name);
+                client.run("health --wait 1m --all");
+                client.run("--group _catalog transfer " + name);
+                assertThat(client.run("--group orders incr count")).isEqualTo("" + ++written);
+                client.run("groups create carts");
+                assertThat(client.run("--group carts incr count")).isEqualTo("1");
+                client.run("groups delete carts --yes");
+                awaitDataOnlyAt("carts");
+            }
+        }
+
+        new Client(earlier.clientJar(), "A").run("doctor");
+    }
+
+    private void awaitDataOnlyAt(String group, String... names) {
+        cluster.await("the data of " + group + " to be only at " + List.of(names), () -> cluster.names().stream()
+                .filter(name -> Files.exists(cluster.data(name).resolve("groups/" + group)))
+                .toList()
+                .equals(List.of(names)));
+    }
+
+    /** The command line client of one release, with the address of one node. */
+    private final class Client {
+        private final List<String> base;
+
+        Client(Path jar, String node) {
+            this.base = List.of(
+                    RealCluster.java(),
+                    RealCluster.C1_ONLY,
+                    "-jar",
+                    jar.toString(),
+                    "--timeout=50s",
+                    "-e",
+                    cluster.url(node));
+        }
+
+        /** Runs a command that must succeed, and returns what it prints. */
+        String run(String words) throws InterruptedException {
+            List<String> command = new ArrayList<>(base);
+            command.addAll(List.of(words.split(" ", -1)));
+            try (RunningProcess client = RunningProcess.start(directory, command)) {
+                assertThat(client.awaitExit(RunningProcess.LIMIT))
+                        .as(() -> words + ": " + client.text() + "\n" + cluster.logs())
+                        .isZero();
+                return client.text();
+            }
+        }
     }
 
     @Test
-    void groups_are_upgraded_node_by_node_and_go_back_after_crashes() throws Exception {
+    void fixed_groups_are_upgraded_node_by_node_and_go_back_after_crashes() throws Exception {
         Path earlier = EarlierVersion.build().nodeJar();
         Files.writeString(directory.resolve("Shop.java"), PROGRAM);
         for (int node = 0; node < urls.size(); node++) {
