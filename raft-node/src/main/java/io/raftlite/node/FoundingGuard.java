@@ -38,7 +38,7 @@ final class FoundingGuard {
         }
     }
 
-    private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
+    private static final Logger logger = LoggerFactory.getLogger(FoundingGuard.class);
 
     private final NodeConfig config;
     private final Birth birth;
