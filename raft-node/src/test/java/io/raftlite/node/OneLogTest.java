@@ -110,6 +110,20 @@ class OneLogTest {
         return nodes.get(node).catalog().orElseThrow();
     }
 
+    /** Removes a node from the cluster, and from no group. */
+    private void remove(String node) throws Exception {
+        NodeId id = NodeId.of(node);
+        catalog("A")
+                .change(new ConfigurationChange(List.of(new ConfigurationChange.Remove(id)), 0, false))
+                .get(1, MINUTES);
+        await().atMost(WAIT)
+                .until(
+                        catalog("A")::status,
+                        status -> !status.configuration().contains(id)
+                                && status.commitIndex() >= status.configurationIndex()
+                                && !status.leader().equals(id));
+    }
+
     @Test
     void a_wiped_founder_that_has_begun_alone_halts_at_the_call_of_a_member_and_starts_no_more() throws Exception {
         growAndStop();
@@ -186,6 +200,21 @@ class OneLogTest {
     }
 
     @Test
+    void a_move_can_be_canceled_after_its_source_has_left_the_cluster() throws Exception {
+        startFounder("A");
+        done(startFounder("B").create("orders", "sum", Set.of("B"), WAIT));
+        assertThat(nodes.get("A").move("orders", "B", "C", Duration.ZERO).get(1, MINUTES))
+                .isFalse();
+        for (String node : List.of("C", "B")) {
+            remove(node);
+        }
+
+        CompletableFuture<Boolean> cancel = nodes.get("A").move("orders", "C", "B", Duration.ZERO);
+
+        assertThat(cancel).succeedsWithin(WAIT);
+    }
+
+    @Test
     void a_node_that_was_removed_while_a_delete_waited_for_it_does_not_open_that_group() throws Exception {
         startFounder("A");
         startFounder("B");
@@ -193,9 +222,7 @@ class OneLogTest {
         done(nodes.get("C").create("carts", "sum", Set.of("C"), WAIT));
         nodes.get("C").close();
         CompletableFuture<Boolean> delete = nodes.get("A").remove("orders", WAIT);
-        catalog("A")
-                .change(new ConfigurationChange(List.of(new ConfigurationChange.Remove(NodeId.of("C"))), 0, false))
-                .get(1, MINUTES);
+        remove("C");
         done(delete);
         done(nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));
 

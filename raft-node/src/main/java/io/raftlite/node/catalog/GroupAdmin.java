@@ -189,7 +189,10 @@ public final class GroupAdmin {
         TreeSet<String> known = new TreeSet<>(nodes().keySet());
         known.addAll(group.members().addresses().keySet());
         group.move().ifPresent(move -> known.add(move.to()));
-        GroupEntry.Move move = new GroupEntry.Move(id(state, from, known), id(state, to, nodes().keySet()));
+        // The opposite move cancels one, even if its source has left the cluster meanwhile.
+        TreeSet<String> targets = new TreeSet<>(nodes().keySet());
+        group.move().map(GroupEntry.Move::from).filter(group.members()::has).ifPresent(targets::add);
+        GroupEntry.Move move = new GroupEntry.Move(id(state, from, known), id(state, to, targets));
         if (move.from().equals(move.to())) {
             throw new Rejected(Rejected.Reason.INVALID_CHANGE, "name two different nodes");
         }
