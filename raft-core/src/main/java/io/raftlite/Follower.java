@@ -271,16 +271,23 @@ final class Follower extends Role {
         if (leader.isNone()) {
             server.logger().info(Tag.STATE, "follows {}", from);
         }
-        if (server.founding().yieldTo(request)) {
-            verifiedIndex = 0;
-        }
         leader = from;
+        Handshake sender = request.handshake().orElse(null);
+        if (sender != null) {
+            yieldTo(sender.logId());
+        }
         lostLeader = NodeId.NONE;
         contactNanos = server.now();
         restartTimer(contactNanos);
         server.eligibility().contacted(contactNanos);
         reads.resendIfOverdue(leader, contactNanos);
         return true;
+    }
+
+    private void yieldTo(long logId) {
+        if (server.founding().yieldTo(leader, logId)) {
+            verifiedIndex = 0;
+        }
     }
 
     /**
@@ -393,6 +400,8 @@ final class Follower extends Role {
             return;
         }
         SnapshotMeta snapshot = offer.snapshot();
+        // The offer may have no handshake, and a snapshot is never installed over another id.
+        yieldTo(snapshot.configuration().logId());
         if (server.log().matches(snapshot.last())) {
             server.commitTo(snapshot.index());
         }

@@ -76,15 +76,11 @@ final class Founding {
     }
 
     /** Drops the log from its id on, if that is not committed and the leader has another one. Returns whether it did. */
-    boolean yieldTo(Envelope leader) {
-        Handshake sender = leader.handshake().orElse(null);
-        if (sender == null
-                || !LogId.conflict(sender.logId(), server.configuration().logId())
-                || !isInProgress()) {
+    boolean yieldTo(NodeId leader, long logId) {
+        if (!LogId.conflict(logId, server.configuration().logId()) || !isInProgress()) {
             return false;
         }
-        server.truncateFrom(
-                server.configurations().firstWithLogId(), "the log of " + leader.from() + " has another id");
+        server.truncateFrom(server.configurations().firstWithLogId(), "the log of " + leader + " has another id");
         return true;
     }
 }

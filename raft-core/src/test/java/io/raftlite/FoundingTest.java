@@ -146,6 +146,22 @@ class FoundingTest {
     }
 
     @Test
+    void an_uncommitted_id_gives_way_to_the_snapshot_of_a_leader_without_a_handshake() {
+        TestServer follower = founder();
+        follower.receive(firstEntry(B, 1, NEW_LOG, 0));
+        SnapshotMeta offered = new SnapshotMeta(new EntryId(40, 2), 0, 1, founded(OLD_LOG));
+
+        follower.receive(new InstallSnapshot(follower.from(C), 2, offered, 3, 0));
+        follower.raft.snapshotReceived(C, 3, offered);
+        follower.endIteration();
+        follower.persistAll();
+
+        assertThat(follower.status())
+                .extracting(Status::logId, Status::commitIndex)
+                .containsExactly(OLD_LOG, 40L);
+    }
+
+    @Test
     void a_founder_that_may_not_found_votes_only_for_a_candidate_with_a_log() {
         TestServer late = founder();
         late.raft.allowFounding(false);

@@ -62,7 +62,7 @@ final class MembershipMutants {
                 simulated(
                         "a server keeps the uncommitted id of another log",
                         "Follower.java",
-                        "if (server.founding().yieldTo(request)) {",
+                        "if (server.founding().yieldTo(leader, logId)) {",
                         "if (verifiedIndex < 0) {",
                         "the identity of a log"),
                 simulated(
