@@ -8,8 +8,8 @@ import java.util.List;
  *
  * <p>The first entry of a log is a configuration with its <em>original</em> id, which is odd; {@link Founding} says why. Release
  * 1.1 wrote no id, and dropped it from its snapshots and from the configurations that it made. Every server gives such a
- * configuration the same <em>derived</em> id, which is even. So one log has one original id at most, but may have several
- * derived ones.
+ * configuration the same <em>derived</em> id, which is even. A recovery derives one too. So one log has one original id at most,
+ * but may have several derived ones.
  */
 final class LogId {
     /** The id of a log in which no incarnation is recorded. */

@@ -131,7 +131,10 @@ final class MembershipChanger {
     }
 
     private void append(Configuration next) {
-        Configuration configuration = hasLogId() ? next : next.withLogId(LogId.original(next.members(), server.term()));
+        // A recovered log keeps the derived id: a new member that replays it may meet an original one in its old
+        // entries.
+        boolean keepsId = hasLogId() || next.recoveries() > 0;
+        Configuration configuration = keepsId ? next : next.withLogId(LogId.original(next.members(), server.term()));
         server.append(Entry.of(
                 server.nextId(), server.log().lastTimeMillis(), Entry.Type.CONFIGURATION, configuration.encode()));
     }

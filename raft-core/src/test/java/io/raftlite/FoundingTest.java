@@ -162,6 +162,21 @@ class FoundingTest {
     }
 
     @Test
+    void a_new_member_that_replays_the_first_id_follows_a_survivor_that_was_never_recorded() {
+        Configuration recovered = new Configuration(List.of(new Member(A, "a", Member.Kind.VOTER, 0)), List.of(), 1);
+        TestServer survivor = TestServer.of(
+                settings().build(), new HardState(9, NodeId.NONE), SnapshotMeta.birth(recovered), List.of());
+        survivor.elected().persistAll();
+        long newDisk = 8;
+        Handshake leader = new Handshake(OWN_DISK, newDisk, survivor.status().logId(), 9);
+
+        Handshake replaying = new Handshake(newDisk, 0, OLD_LOG, 1);
+
+        assertThat(leader.logId()).isNotEqualTo(LogId.NONE);
+        assertThat(replaying.judge(leader)).isEqualTo(Handshake.Verdict.ADMITTED);
+    }
+
+    @Test
     void a_founder_that_may_not_found_votes_only_for_a_candidate_with_a_log() {
         TestServer late = founder();
         late.raft.allowFounding(false);
