@@ -177,6 +177,22 @@ class FoundingTest {
     }
 
     @Test
+    void a_server_with_only_an_uncommitted_id_follows_a_founder_that_was_replaced_since() {
+        for (long ownId : List.of(OLD_LOG, NEW_LOG)) {
+            TestServer follower = founder();
+            follower.receive(firstEntry(B, 1, ownId, 0));
+            Envelope replaced = new Envelope(CLUSTER, B, A, 66, 0, 1);
+
+            follower.receive(new Heartbeat(replaced.with(new Handshake(66, 0, NEW_LOG, 1)), 9, 0, 0));
+            follower.receive(new Heartbeat(replaced.with(new Handshake(66, 0, OLD_LOG, 30)), 5, 40, 0));
+
+            assertThat(follower.status())
+                    .extracting(Status::term, Status::leader)
+                    .containsExactly(5L, B);
+        }
+    }
+
+    @Test
     void a_founder_that_may_not_found_votes_only_for_a_candidate_with_a_log() {
         TestServer late = founder();
         late.raft.allowFounding(false);
