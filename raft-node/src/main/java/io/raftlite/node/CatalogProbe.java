@@ -69,10 +69,15 @@ final class CatalogProbe {
                 .flatMap(report -> list(report, showsRemoval(report, own)));
     }
 
-    /** Nobody founds a recovered cluster again, and its members may derive different log ids. */
+    /**
+     * Nobody founds a recovered cluster again, and its members may derive different log ids. But a member that joins it has no
+     * configuration at first, and then those from before the recovery.
+     */
     private static boolean isSameLog(PeerReport report, Status own) {
-        return own.configuration().recoveries() > 0
-                || report.number("logId", 0) == own.configuration().logId();
+        long recoveries = own.configuration().recoveries();
+        return recoveries > 0
+                ? report.number("recoveries", 0) == recoveries
+                : report.number("logId", 0) == own.configuration().logId();
     }
 
     private static long applied(PeerReport report) {

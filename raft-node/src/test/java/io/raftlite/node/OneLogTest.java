@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
+import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
 import java.net.URI;
@@ -230,5 +231,24 @@ class OneLogTest {
 
         assertThat(removed.groups()).containsOnlyKeys("carts");
         assertThat(directory.resolve("C/groups/orders")).doesNotExist();
+    }
+
+    @Test
+    void a_wiped_survivor_of_a_recovery_does_not_make_another_node_stop_its_groups() throws Exception {
+        startFounder("B");
+        done(startFounder("A").create("carts", "sum", Set.of("A"), WAIT));
+        stop();
+        try (OfflineData data = OfflineData.open(directory.resolve("A/groups/_catalog"))) {
+            data.carryOut(data.plan(List.of(NodeId.of("A"), NodeId.of("B")), "2026-01-01T00:00:00Z"));
+        }
+        startFounder("A");
+        startGroups(
+                "B",
+                NodeConfig.joining("B", urls.get("B"), urls.get("A"))
+                        .data(directory.resolve("second disk"))
+                        .build());
+        nodes.get("A").close();
+
+        assertThat(startFounder("A").groups()).containsOnlyKeys("carts");
     }
 }
