@@ -8,8 +8,8 @@ package io.raftlite;
  *   <li>A leader whose log has no id begins its term with a configuration that has one, in place of the no-op. So the id is the
  *       first entry of a new log, and a server that has committed anything has committed the id.
  *   <li>The leader appends no command and no change of members before the id is committed.
- *   <li>A server with a committed id admits only servers with that id; see {@link Handshake}. A server whose id is not committed
- *       drops its log when it follows a leader with another id.
+ *   <li>A server with a committed id refuses the requests of servers with another id; {@link Handshake} has the rule, and what it
+ *       does without an id. A server whose id is not committed drops its log when it follows a leader with another id.
  * </ol>
  *
  * <pre>
@@ -27,7 +27,10 @@ package io.raftlite;
  * log the candidate has. It may now vote for a shorter log than before, but all that it has forgotten is an id and no-ops. Every
  * majority still has a server with each committed command, which refuses other ids and shorter logs.
  *
- * <p><b>Beside release 1.2,</b> whose leader takes commands before the id is committed, and whose followers drop nothing, these
+ * <p><b>An uncommitted id binds nobody.</b> A server that has nothing else admits a sender that is further ahead, even with another
+ * disk than that entry records: the sender may have been replaced since. An empty server admits it too, and this one has no more to lose.
+ *
+ * <p><b>Beside release 1.2,</b> whose leader appends the id after its no-op, takes commands before the id is committed, and whose followers drop nothing, these
  * arguments hold once a majority knows the id as committed. Dropping is safe before that too: in one log, a leader with another id
  * lacks the entry with ours, so that entry and all later ones are not committed, and Raft would truncate them anyway.
  */

@@ -33,6 +33,7 @@ final class FoundingGuard {
         }
 
         @Override
+        @SuppressWarnings("OverrideThrowableToString") // Operators read this, and the name of the class says nothing.
         public String toString() {
             return String.valueOf(getMessage());
         }
