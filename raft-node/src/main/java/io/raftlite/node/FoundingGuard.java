@@ -144,18 +144,21 @@ final class FoundingGuard {
     }
 
     private void halt(NodeId member, URI address) {
-        String node = Addresses.port(address.toString());
-        String group = Addresses.groupAt(address);
-        boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
-        String reason = "member " + member + " at " + node
-                + " knows this node with another disk, so this node has founded a"
-                + " second " + (isWholeNode ? "cluster" : "group " + group)
-                + " beside the real one. It serves nothing more"
-                + (directory.isPresent() ? ", and keeps what it has taken in " + config.data() : "")
-                + ". To make it a member again: raft-client -e " + node + (isWholeNode ? "" : " --group " + group)
-                + " members remove " + birth.self() + "; then start it with --join " + node
-                + (directory.isEmpty() ? "" : isWholeNode ? " and an empty --data" : " and without that directory");
+        String reason = secondLogReason(member, Addresses.port(address.toString()), Addresses.groupAt(address));
         directory.ifPresent(data -> data.condemn(reason));
         throw new SecondLogException(reason);
+    }
+
+    private String secondLogReason(NodeId member, String port, String group) {
+        boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
+        String kept = directory.isEmpty() ? "" : ", and keeps what it has taken in " + config.data();
+        String emptyData =
+                directory.isEmpty() ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
+        String remove =
+                "raft-client -e " + port + (isWholeNode ? "" : " --group " + group) + " members remove " + birth.self();
+        return "member " + member + " knows this node with another disk, so this node has founded a second "
+                + (isWholeNode ? "cluster" : "group " + group) + " beside the real one. It serves nothing more" + kept
+                + ". To make it a member again: " + remove + "; then start it with --join " + port + emptyData
+                + (group.equals(Catalog.NAME) ? "; then add it to its groups, as 'raft-client doctor' says" : "");
     }
 }
