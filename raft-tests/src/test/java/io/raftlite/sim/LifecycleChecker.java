@@ -157,7 +157,11 @@ final class LifecycleChecker {
                 && status.configurationIndex() <= status.commitIndex()
                 && copy.logId == group.firstLog()
                 && !configuration.members().isEmpty()) {
+            boolean grows = configuration.members().size() > group.committed.members().size();
             committed(group, status);
+            if (grows && status.isLeader()) {
+                run.nemesis().aimAt(copy);
+            }
         }
         if (status.isLeader() && !(before.isLeader() && before.term() == status.term())) {
             run.note(() -> copy + " leads in term " + status.term() + " with " + status.lastIndex() + " entries");

@@ -103,7 +103,8 @@ final class LifecycleClient {
 
     private SimHttp.Reply repeat(Request request, Supplier<NodeId> nodes) {
         boolean isOfFaults = run.hasFaults();
-        for (int attempt = 0; attempt < ATTEMPTS && run.hasFaults() == isOfFaults; attempt++) {
+        long attempts = isOfFaults ? random.between(1, ATTEMPTS) : ATTEMPTS;
+        for (int attempt = 0; attempt < attempts && run.hasFaults() == isOfFaults; attempt++) {
             SimHttp.Reply reply = attempt(request, nodes.get());
             boolean isPending = reply.isOk() && reply.text().contains("\"done\":false");
             if (!isPending && (reply.isOk() || reply.status() == 400 || reply.status() == 409)) {

@@ -29,6 +29,7 @@ final class LifecycleDoctor {
     private final LifecycleChecker checker;
     private final LifecycleOperator operator;
     private final Set<NodeId> replaced = new HashSet<>();
+    private final Set<NodeId> restarted = new HashSet<>();
 
     LifecycleDoctor(LifecycleRun run) {
         this.run = run;
@@ -105,6 +106,10 @@ final class LifecycleDoctor {
             if (host.isInstalled() && isRefused) {
                 advise("retire " + host.id());
                 host.retire();
+            } else if (host.isListening() && host.hasExcuse() && !host.copies().stream().allMatch(GroupCopy::runs) && restarted.add(host.id())) {
+                // A node tries only once to open the data of a group.
+                advise("restart " + host.id());
+                host.stop(0);
             }
         }
         Catalog.State catalog = checker.catalogs().latest();

@@ -28,6 +28,8 @@ final class LifecycleHost implements SimMachine {
     /** The copies on its disk, by the name of their group. */
     private final Map<String, GroupCopy> copies = new TreeMap<>();
 
+    private final Map<String, Long> lateUntilNanos = new TreeMap<>();
+
     private MemoryVolume volume;
     private SimJvm jvm;
     private LifecycleProgram program;
@@ -230,16 +232,36 @@ final class LifecycleHost implements SimMachine {
         volume.calm();
         stalledUntilNanos = 0;
         slowDiskNanos = 0;
-        downUntilNanos = 0;
         if (volume.hasFailed()) {
             end(false);
         }
+        comeBack();
+    }
+
+    /** Starts a node that is down, and lets it create its groups. */
+    void comeBack() {
+        downUntilNanos = 0;
+        lateUntilNanos.replaceAll((name, until) -> 0L);
         start();
+    }
+
+    /**
+     * Returns whether the program can make the state machine for a new copy of a group. It may fail for a long time, so that this
+     * member begins after others have gone.
+     */
+    boolean canCreate(String name) {
+        long untilNanos = lateUntilNanos.computeIfAbsent(
+                name, none -> random.happens(run.settings().lateStarts()) ? now() + random.between(0, 60 * SECOND) : 0);
+        if (run.hasFaults() && now() < untilNanos) {
+            return false;
+        }
+        lateUntilNanos.remove(name);
+        return true;
     }
 
     /** Sometimes lets other threads run during an fsync. Each such wait costs two switches of real threads. */
     private void syncing(Path file) {
-        if (random.happens(0.02)) {
+        if (random.happens(0.01)) {
             SimJvm.current().sleep(diskNanos());
         }
     }

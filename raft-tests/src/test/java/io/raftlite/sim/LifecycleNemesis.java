@@ -1,5 +1,7 @@
 package io.raftlite.sim;
 
+import java.util.stream.Stream;
+import io.raftlite.Member;
 import static io.raftlite.sim.FaultContext.MILLI;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
@@ -18,6 +20,8 @@ final class LifecycleNemesis {
         CRASH_AT_A_WRITE,
         /** A node is down for several operations. */
         ABSENCE,
+        /** The nodes that have the data of a group go away, and all others come back. */
+        SHIFT,
         STOP,
         PAUSE,
         SUSPENSION,
@@ -39,8 +43,8 @@ final class LifecycleNemesis {
     private final LifecycleRun run;
     private final Lots random;
 
-    /** For each direction, the number of faults that cut it. */
-    private final Map<List<NodeId>, Integer> cuts = new HashMap<>();
+    /** For each direction that is cut, when that ends. */
+    private final Map<List<NodeId>, Long> cutUntilNanos = new HashMap<>();
 
     private long slowUntilNanos;
 
@@ -55,7 +59,7 @@ final class LifecycleNemesis {
     void start() {
         run.eventQueue().in(random.between(0, run.settings().faultPauseNanos()), () -> {
             if (run.hasFaults()) {
-                inject(random.oneOf(installed()));
+                inject(random.oneOf(installed()), null);
                 start();
             }
         });
@@ -64,23 +68,28 @@ final class LifecycleNemesis {
     /** Sometimes injects a fault at a node that has just begun something. */
     void aimAt(LifecycleHost host) {
         if (run.hasFaults() && random.happens(run.settings().aimed() / 2)) {
-            injectSoon(host);
+            injectSoon(host, null);
         }
     }
 
-    /** Sometimes injects a fault at a copy that has just started or been elected, or at the leader that it needs. */
+    /**
+     * Sometimes injects a fault at a copy that has just started, been elected or changed its members, or at the leader that it needs. The first election
+     * of a log is a likelier target.
+     */
     void aimAt(GroupCopy copy) {
-        if (run.hasFaults() && random.happens(run.settings().aimed())) {
-            injectSoon(copy.group.copies.stream()
-                    .filter(other -> other.runs() && other.status.isLeader() && random.happens(0.5))
+        boolean founds = copy.status.isLeader() && copy.logId == 0;
+        if (run.hasFaults() && random.happens(run.settings().aimed() * (founds ? 2.5 : 1))) {
+            GroupCopy target = copy.group.copies.stream()
+                    .filter(other -> !founds && other.runs() && other.status.isLeader() && random.happens(0.5))
                     .findFirst()
-                    .orElse(copy)
-                    .host);
+                    .orElse(copy);
+            injectSoon(target.host, target);
         }
     }
 
-    private void injectSoon(LifecycleHost host) {
-        run.eventQueue().in(random.between(0, random.oneOf(List.of(0L, 2L, 10L, 50L)) * MILLI), () -> inject(host));
+    private void injectSoon(LifecycleHost host, GroupCopy copy) {
+        long roundNanos = run.settings().baseline().maxDelay().plus(run.settings().baseline().maxFlush()).toNanos();
+        run.eventQueue().in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos), () -> inject(host, copy));
     }
 
     boolean isNetworkSlow() {
@@ -95,13 +104,21 @@ final class LifecycleNemesis {
         return run.hosts().stream().filter(LifecycleHost::isInstalled).toList();
     }
 
-    private void inject(LifecycleHost host) {
+    /** @param aimedAt null for any copy of the node */
+    private void inject(LifecycleHost host, GroupCopy aimedAt) {
+        Fault fault = random.oneOf(run.settings().faults());
+        GroupCopy copy = (aimedAt == null ? host.copies().stream() : Stream.of(aimedAt))
+                .filter(own -> fault == Fault.SHIFT && hasOthers(own))
+                .findAny()
+                .orElse(null);
+        if (fault == Fault.SHIFT && copy == null) {
+            return;
+        }
         // With more faults at a time, a cluster would hardly ever have a majority, and no operation would get far.
-        endsNanos.removeIf(end -> end <= now());
+        endsNanos.removeIf(end -> end <= now() || fault == Fault.SHIFT);
         if (!run.hasFaults() || !random.happens(Math.pow(0.5, endsNanos.size()))) {
             return;
         }
-        Fault fault = random.oneOf(run.settings().faults());
         boolean lasts = fault == Fault.ABSENCE || random.happens(run.settings().lasting());
         long nanos = Math.min(
                 lasts ? random.between(5 * SECOND, 60 * SECOND) : random.between(0, 4 * SECOND),
@@ -109,14 +126,15 @@ final class LifecycleNemesis {
         endsNanos.add(now() + nanos);
         run.count("fault " + fault);
         host.note(() -> "gets the fault " + fault + " for " + nanos / MILLI + " ms");
-        inject(fault, host, nanos);
+        inject(fault, host, copy, nanos);
     }
 
-    private void inject(Fault fault, LifecycleHost host, long nanos) {
+    private void inject(Fault fault, LifecycleHost host, GroupCopy copy, long nanos) {
         MemoryVolume volume = host.volume();
         switch (fault) {
             case CRASH, ABSENCE -> host.crash(nanos);
             case CRASH_AT_A_WRITE -> volume.crashAfter(random.between(0, 30), () -> host.crash(nanos));
+            case SHIFT -> shift(copy, nanos);
             case STOP -> host.stop(nanos);
             case PAUSE -> host.pause(nanos);
             case SUSPENSION -> {
@@ -151,6 +169,37 @@ final class LifecycleNemesis {
         }
     }
 
+    /** Returns whether a shift would leave some member of a group, so that it is more than an outage of all. */
+    private static boolean hasOthers(GroupCopy copy) {
+        List<LifecycleHost> holders = holders(copy);
+        return !holders.isEmpty()
+                && Stream.concat(copy.group.founders.stream(), copy.group.committed.members().stream().map(Member::id))
+                        .filter(node -> copy.group.committed.contains(node) || !copy.group.isRunTime)
+                        .anyMatch(node -> holders.stream().noneMatch(holder -> holder.id().equals(node)));
+    }
+
+    /** Returns the nodes that have entries of the log of a copy. */
+    private static List<LifecycleHost> holders(GroupCopy copy) {
+        return copy.group.copies.stream()
+                .filter(other -> other.isKept() && other.status.lastIndex() > 0 && other.logId == copy.logId)
+                .map(other -> other.host)
+                .toList();
+    }
+
+    private void shift(GroupCopy copy, long nanos) {
+        List<LifecycleHost> holders = holders(copy);
+        cutUntilNanos.clear();
+        run.network().heal();
+        // Three election timeouts at least, so that the others can elect a leader.
+        long awayNanos = nanos + 3 * run.settings().electionTimeout().toNanos();
+        installed().stream().filter(other -> !holders.contains(other)).forEach(LifecycleHost::comeBack);
+        if (random.happens(0.5)) {
+            holders.forEach(holder -> holder.crash(awayNanos));
+        } else {
+            partition(holders, awayNanos);
+        }
+    }
+
     private void undo(long nanos, Runnable action) {
         run.eventQueue().in(nanos, action);
     }
@@ -181,10 +230,10 @@ final class LifecycleNemesis {
     }
 
     private void cut(NodeId from, NodeId to, long nanos) {
-        cuts.merge(List.of(from, to), 1, Integer::sum);
+        cutUntilNanos.merge(List.of(from, to), now() + nanos, Math::max);
         run.network().cut(from, to);
         undo(nanos, () -> {
-            if (cuts.merge(List.of(from, to), -1, Integer::sum) == 0) {
+            if (cutUntilNanos.remove(List.of(from, to), now())) {
                 run.network().heal(from, to);
             }
         });

@@ -56,19 +56,20 @@ final class LifecycleOperator {
         return client;
     }
 
-    /** Operates the cluster until the faults end; blocks. */
-    void operate() {
+    /** Starts one operator, who works until the faults end. */
+    void start() {
         LifecycleSettings settings = run.settings();
-        while (run.hasFaults()) {
-            run.threads().sleep(random.between(0, settings.operationPauseNanos() * settings.operators()));
+        run.eventQueue().in(random.between(0, settings.operationPauseNanos() * settings.operators()), () -> {
             if (run.hasFaults() && checker.root() != null) {
                 String name = random.oneOf(settings.names());
                 Operation operation = random.oneOf(settings.operations());
-                boolean lacksGroup =
-                        operation.needsCatalog() && catalog().group(name).isEmpty();
+                boolean lacksGroup = operation.needsCatalog() && catalog().group(name).isEmpty();
                 execute(lacksGroup ? Operation.CREATE : operation, name);
             }
-        }
+            if (run.hasFaults()) {
+                start();
+            }
+        });
     }
 
     private Catalog.State catalog() {
@@ -150,6 +151,10 @@ final class LifecycleOperator {
     }
 
     private boolean move(GroupEntry group, List<NodeId> targets) {
+        if (group.move().isPresent() && random.happens(0.8)) {
+            // Another move would be refused.
+            return random.happens(0.1) && cancel(group);
+        }
         NodeId to = prefer(targets, node -> !group.members().has(node.value()), 0.9);
         return client.move(
                 group.name(),
@@ -248,7 +253,7 @@ final class LifecycleOperator {
 
     private boolean reinstall() {
         List<NodeId> removed = new ArrayList<>();
-        for (long left = random.between(1, 2); left > 0 && checker.nodes().size() > 1; left--) {
+        for (int left = random.oneOf(List.of(1, 2, 2)); left > 0 && checker.nodes().size() > 1; left--) {
             NodeId node = victim();
             if (remove(node) && wipe(run.host(node))) {
                 removed.add(node);

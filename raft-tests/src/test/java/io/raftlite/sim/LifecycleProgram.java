@@ -65,7 +65,13 @@ final class LifecycleProgram {
             return;
         }
         RaftGroups node = RaftGroups.builder(config())
-                .kind(KIND, this::machine)
+                .kind(KIND, name -> {
+                    // A node that is starting opens the groups that have data here.
+                    if (closer != null && !host.canCreate(name)) {
+                        throw new IllegalStateException("the program cannot make a state machine now");
+                    }
+                    return machine(name);
+                })
                 .web((own, api) -> {
                     internals = new NodeInternals(own);
                     groups = internals.groups();

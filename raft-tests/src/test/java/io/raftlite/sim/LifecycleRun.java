@@ -82,7 +82,7 @@ final class LifecycleRun implements SimWorld {
             host.install(contact, random.between(0, random.happens(0.1) ? settings.faultsNanos() / 2 : 2 * SECOND));
         }
         for (int i = 0; i < settings.operators(); i++) {
-            eventQueue.in(0, operator::operate);
+            operator.start();
         }
         nemesis.start();
         tick();

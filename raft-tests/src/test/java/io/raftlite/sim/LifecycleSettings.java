@@ -1,5 +1,9 @@
 package io.raftlite.sim;
 
+import io.raftlite.sim.LifecycleOperator.Operation;
+import io.raftlite.sim.LifecycleNemesis.Fault;
+import java.util.Collections;
+import java.util.stream.Stream;
 import io.raftlite.node.storage.MemoryVolume;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +23,7 @@ import java.util.List;
  * @param faults each as often as its weight
  * @param aimed the probability that a fault follows an election, the start of a group, or a request
  * @param lasting the probability that a fault lasts for several operations
+ * @param lateStarts the probability that a node creates its copy of a run-time group only after a long time
  * @param lateRequests the probability that a request of an operator is delayed or duplicated
  * @param oldClients the probability that an operation names no group id, as those of release 1.2
  * @param isReckless whether disks are also wiped if the cluster then has no majority
@@ -33,14 +38,15 @@ record LifecycleSettings(
         List<String> fixedNodes,
         long fixedFromNanos,
         boolean hasDatabases,
-        List<LifecycleOperator.Operation> operations,
+        List<Operation> operations,
         int operators,
         long operationPauseNanos,
-        List<LifecycleNemesis.Fault> faults,
+        List<Fault> faults,
         long faultPauseNanos,
         long faultsNanos,
         double aimed,
         double lasting,
+        double lateStarts,
         double lateRequests,
         double oldClients,
         boolean isReckless,
@@ -59,19 +65,30 @@ record LifecycleSettings(
 
     static LifecycleSettings of(long seed) {
         Lots random = new Lots(seed, "lifecycle");
-        int founders = random.oneOf(List.of(1, 1, 3, 3, 3, 3, 5, 5));
-        boolean isPlain = random.happens(0.2);
-        boolean hasFixed = !isPlain && random.happens(0.25);
-        List<LifecycleOperator.Operation> operations = some(random, List.of(LifecycleOperator.Operation.values()));
-        if (isPlain) {
-            operations.removeIf(LifecycleOperator.Operation::needsCatalog);
-            operations.add(LifecycleOperator.Operation.REINSTALL_NODE);
-        } else {
-            operations.add(LifecycleOperator.Operation.CREATE);
+        boolean isPlain = random.happens(0.25);
+        // Groups need spare nodes to move, which the operations on nodes would take away.
+        boolean keepsNodes = !isPlain && random.happens(0.4);
+        // A second log needs a majority of empty founders, and the absence of all others.
+        boolean refounds = !keepsNodes && random.happens(isPlain ? 0.5 : 0.1);
+        int founders = refounds ? 3 : random.oneOf(List.of(1, 1, 1, 3, 3, 3, 5, 5));
+        int nodes = keepsNodes ? 5 : Math.max(founders, refounds ? 3 : random.oneOf(List.of(3, 3, 4, 5)));
+        boolean hasFixed = !isPlain && random.happens(0.2);
+        List<Operation> operations = some(
+                random,
+                Stream.of(Operation.values())
+                        .filter(operation -> operation.needsCatalog() ? !isPlain : !keepsNodes)
+                        .toList());
+        List<Fault> faults = some(random, List.of(Fault.values()));
+        if (refounds) {
+            favor(operations, Operation.REINSTALL_NODE, 4);
+            favor(faults, Fault.SHIFT, 4);
+        } else if (keepsNodes && random.happens(0.6)) {
+            favor(operations, Operation.MOVE_BACK, 2);
+            favor(faults, Fault.SHIFT, 1);
         }
         return new LifecycleSettings(
                 founders,
-                founders == 1 ? (int) random.between(2, 3) : founders == 3 ? random.oneOf(List.of(0, 0, 1, 2)) : 0,
+                nodes - founders,
                 isPlain,
                 random.oneOf(List.of(List.of("x"), List.of("x"), List.of("x", "y"), List.of("x", "y", "z"))),
                 random.oneOf(List.of("x", "x", "fixed")),
@@ -80,19 +97,20 @@ record LifecycleSettings(
                 random.happens(0.2),
                 operations,
                 (int) random.between(1, 3),
-                random.oneOf(List.of(1L, 4L, 10L)) * SECOND,
-                some(random, List.of(LifecycleNemesis.Fault.values())),
+                random.oneOf(keepsNodes ? List.of(1L, 2L, 4L) : List.of(2L, 5L, 10L)) * SECOND,
+                faults,
                 random.oneOf(List.of(6L, 15L, 40L)) * SECOND,
                 random.between(60, 150) * SECOND,
-                random.oneOf(List.of(0.0, 0.03, 0.1, 0.3)),
+                refounds ? 0.35 : random.oneOf(List.of(0.0, 0.05, 0.15, 0.3)),
                 random.oneOf(List.of(0.1, 0.3, 0.7)),
+                keepsNodes && random.happens(0.7) ? 0.35 : random.oneOf(List.of(0.0, 0.0, 0.1)),
                 random.oneOf(List.of(0.0, 0.05, 0.3)),
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.5)),
                 random.happens(0.2),
                 random.oneOf(List.of(1L, 3L, 3L, 12L)) * SECOND,
                 // Most events of an idle cluster are the probes of its links, five in each election timeout.
                 Duration.ofSeconds(random.oneOf(List.of(1, 2, 3, 3, 4, 4, 4, 4))),
-                random.oneOf(List.of(600L, 3_000L, 1_000_000L)),
+                random.oneOf(List.of(600L, 3_000L, 1_000_000L, 1_000_000L)),
                 random.happens(0.5) ? Faults.NEARBY : Faults.NONE,
                 new MemoryVolume.Sizes(
                         random.oneOf(List.of(4_096L, 20_000L)),
@@ -117,6 +135,11 @@ record LifecycleSettings(
             }
         }
         return chosen;
+    }
+
+    /** Gives one kind so many times the weight of all that were chosen. */
+    private static <T> void favor(List<T> chosen, T kind, int factor) {
+        chosen.addAll(Collections.nCopies(factor * chosen.size(), kind));
     }
 
     List<String> founderIds() {

@@ -111,8 +111,10 @@ public final class SimJdk {
         return latch.getCount() == 0;
     }
 
+    /** Sleeps too long, as on a busy machine; otherwise loops that poll would take most of the time of a run. */
     public static void sleep(TimeUnit unit, long time) throws InterruptedException {
-        awaitInterruptibly(() -> false, unit.toNanos(time));
+        awaitInterruptibly(
+                () -> false, unit.toNanos(time) + SimJvm.current().random().between(0, 500 * FaultContext.MILLI));
     }
 
     private static void awaitInterruptibly(BooleanSupplier isDone, long timeoutNanos) throws InterruptedException {
