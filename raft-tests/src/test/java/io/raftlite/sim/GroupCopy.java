@@ -61,9 +61,10 @@ final class GroupCopy {
         return node != null && !node.isStopping();
     }
 
-    /** Returns whether it has founded its log alone, and is still its only voter. */
+    /** Returns whether it has founded a second log alone, and is still its only voter. */
     boolean isSoleFounder() {
         return isFounder
+                && logId != group.firstLog()
                 && group.founders.size() == 1
                 && status.configuration().voters().size() == 1
                 && status.configuration().isVoter(id());
