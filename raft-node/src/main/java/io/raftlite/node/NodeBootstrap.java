@@ -11,6 +11,7 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.state.NodeDatabase;
@@ -63,13 +64,40 @@ final class NodeBootstrap {
     private static Birth learn(NodeConfig config, PeerApiClient peers) throws NodeException {
         URI contact = config.join().orElseThrow();
         try {
-            return learn(config, contact, peers, JOIN_TIMEOUT);
+            Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
+            requireFixed(config, contact, peers, birth);
+            return birth;
         } catch (IOException | IllegalStateException | NullPointerException failure) {
             throw new NodeException(
                     "--join: " + contact + " does not say which cluster it belongs to (" + failure.getMessage()
                             + "); name the address of a running node",
                     failure);
         }
+    }
+
+    /** Keeps a fixed group from joining a run-time group with its name, whose id would stay in its directory for good. */
+    private static void requireFixed(NodeConfig config, URI contact, PeerApiClient peers, Birth birth)
+            throws IOException, NodeException {
+        String group = Addresses.groupAt(config.advertise());
+        if (group.isEmpty() || group.equals(Catalog.NAME)) {
+            return;
+        }
+        JsonObject catalog;
+        try {
+            catalog = peers.get(Addresses.port(contact.toString()) + CatalogRoutes.GROUPS, JOIN_TIMEOUT);
+        } catch (PeerApiClient.RefusedException hasNoCatalog) {
+            return;
+        }
+        // A copy that was deleted or moved away may still run at the contact.
+        if (has(catalog, "groups", "id", birth.cluster()) || has(catalog, "leftovers", "group", group)) {
+            throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
+                    + " program can start it by itself; delete that one, or rename this one");
+        }
+    }
+
+    private static boolean has(JsonObject catalog, String list, String field, String value) {
+        return catalog.getAsJsonArray(list).asList().stream()
+                .anyMatch(one -> one.getAsJsonObject().get(field).getAsString().equals(value));
     }
 
     /** Like {@link #learn}, for a node that has data; empty if there is no response soon. */

@@ -201,6 +201,16 @@ class OneLogTest {
     }
 
     @Test
+    void a_fixed_group_does_not_join_a_created_one_with_its_name() throws Exception {
+        done(startGroups("A", alone("A", QUICK)).create("orders", "sum", Set.of("A"), WAIT));
+
+        RaftGroups joiner = startGroups("B", joining("B"));
+
+        assertThatThrownBy(() -> joiner.group("orders", new Sum())).hasMessageContaining("was created at run time");
+        assertThat(directory.resolve("B/groups/orders")).doesNotExist();
+    }
+
+    @Test
     void a_move_can_be_canceled_after_its_source_has_left_the_cluster() throws Exception {
         startFounder("A");
         done(startFounder("B").create("orders", "sum", Set.of("B"), WAIT));
