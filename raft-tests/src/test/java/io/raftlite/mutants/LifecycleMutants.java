@@ -2,46 +2,112 @@ package io.raftlite.mutants;
 
 import java.util.List;
 
-/** Faults in creating, moving and deleting groups. */
+/** Faults in founding logs, and in creating, moving and deleting groups. */
 final class LifecycleMutants {
+    private static final String CATALOG = "node/catalog/";
+
     private LifecycleMutants() {}
 
     static List<Mutant> all() {
         return List.of(
                 of(
+                        "a wiped founder ignores the calls of its members",
+                        "node/Engine.java",
+                        "transport.onCalledWiped(founding::calledWiped);",
+                        "",
+                        "one log"),
+                of(
+                        "a wiped sole founder keeps its second cluster",
+                        "node/FoundingGuard.java",
+                        "if (hasFoundedAlone(status)) {",
+                        "if (status == null) {",
+                        "one log"),
+                of(
+                        "a delete ignores the id of its target",
+                        CATALOG + "GroupTarget.java",
+                        "id.isEmpty() || id.get().equals(group.id())",
+                        "true",
+                        "a request hits only its target"),
+                of(
+                        "a create ignores later deletes",
+                        CATALOG + "GroupTarget.java",
+                        "index < state.deleteIndex() || ",
+                        "",
+                        "a request hits only its target"),
+                of(
+                                "a late founder founds its group again with a joiner's vote",
+                                CATALOG + "FoundingPlanner.java",
+                                "(!group.isFounded() && state",
+                                "(state",
+                                "one log")
+                        .and("ElectionEligibility.java", "if (isMemberIn(latest)) {", "if (latest != null) {"),
+                of(
+                                "a new log gets its id after its first commands",
+                                "Leader.java",
+                                "membership.appendLogId(voters);",
+                                "",
+                                "the identity of a log")
+                        .and(
+                                "Founding.java",
+                                "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;",
+                                "return false;"),
+                of(
+                        "the catalog ignores the names of fixed groups",
+                        CATALOG + "Catalog.java",
+                        ".filter(node -> node.hasFixed(group))",
+                        ".filter(node -> false)",
+                        "one group for a name"),
+                of(
+                        "a removed node keeps its deleted groups",
+                        "node/CatalogProbe.java",
+                        ".filter(report -> showsRemoval(report, own) || applied",
+                        ".filter(report -> !showsRemoval(report, own) && applied",
+                        "a deleted group stays deleted"),
+                of(
+                        "a node that is added again keeps its deleted groups",
+                        CATALOG + "ReconcilePlanner.java",
+                        "if (registered == null && !isRecovered && state.deleteIndex() > 0) {",
+                        "if (false) {",
+                        "a deleted group stays deleted"),
+                of(
+                        "a deleted copy is destroyed at once",
+                        "node/storage/Trash.java",
+                        "track(name, RETENTION);",
+                        "track(name, Duration.ZERO);",
+                        "nothing is destroyed at once"),
+                of(
                         "a founder that is added again founds its group again",
-                        "GroupEntry",
+                        CATALOG + "GroupEntry.java",
                         "still.retainAll(earlier.unbound);",
                         "",
                         "one log"),
                 of(
                         "a name is used again while its deleted group may serve",
-                        "Catalog",
+                        CATALOG + "Catalog.java",
                         "if (next.mayServeDeleted(group.name())) {",
                         "if (false) {",
                         "one group for a name"),
                 of(
                         "a delete is done while a quorum has its data",
-                        "Catalog",
+                        CATALOG + "Catalog.java",
                         ">= one.quorum()",
                         "> one.quorum()",
                         "a deleted group stays deleted"),
                 of(
                         "a report brings a deleted group back",
-                        "Catalog",
+                        CATALOG + "Catalog.java",
                         "if (readIndex >= next.deleteIndex\n",
                         "if (true || readIndex >= next.deleteIndex\n",
                         "a deleted group stays deleted"),
                 of(
                         "a removed member keeps its data",
-                        "Catalog",
+                        CATALOG + "Catalog.java",
                         "if (!members.has(node)) {",
                         "if (false) {",
                         "no leftovers"));
     }
 
-    private static Mutant of(String name, String type, String old, String replacement, String breaks) {
-        return new Mutant(
-                name, "node/catalog/" + type + ".java", old, replacement, breaks, Mutant.Finder.LIFECYCLE, "");
+    private static Mutant of(String name, String file, String old, String replacement, String breaks) {
+        return new Mutant(name, file, old, replacement, breaks, Mutant.Finder.LIFECYCLE, "");
     }
 }

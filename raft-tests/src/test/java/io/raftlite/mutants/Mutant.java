@@ -1,5 +1,8 @@
 package io.raftlite.mutants;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * One deliberate fault.
  *
@@ -10,8 +13,17 @@ package io.raftlite.mutants;
  * @param breaks the violated rule or property
  * @param finder the first method to try
  * @param scope the name of the scope that is explored first; empty for the quickest
+ * @param others changes of other files, for a guarantee that several guards keep
  */
-record Mutant(String name, String file, String old, String replacement, String breaks, Finder finder, String scope) {
+record Mutant(
+        String name,
+        String file,
+        String old,
+        String replacement,
+        String breaks,
+        Finder finder,
+        String scope,
+        List<Mutant> others) {
     /** The search methods that can detect a fault. */
     enum Finder {
         EXPLORATION,
@@ -24,6 +36,10 @@ record Mutant(String name, String file, String old, String replacement, String b
         ENGINE,
         /** The simulation of groups that are created, moved and deleted. */
         LIFECYCLE
+    }
+
+    Mutant(String name, String file, String old, String replacement, String breaks, Finder finder, String scope) {
+        this(name, file, old, replacement, breaks, finder, scope, List.of());
     }
 
     static Mutant explored(String name, String file, String old, String replacement, String breaks) {
@@ -50,7 +66,14 @@ record Mutant(String name, String file, String old, String replacement, String b
      * Returns this mutant with the scope that detects it, so that exploration need not try all quicker scopes first.
      */
     Mutant in(String scopeName) {
-        return new Mutant(name, file, old, replacement, breaks, finder, scopeName);
+        return new Mutant(name, file, old, replacement, breaks, finder, scopeName, others);
+    }
+
+    /** Returns this fault with one more change, in another file. */
+    Mutant and(String otherFile, String otherOld, String otherReplacement) {
+        List<Mutant> more = new ArrayList<>(others);
+        more.add(new Mutant(name, otherFile, otherOld, otherReplacement, breaks, finder, scope));
+        return new Mutant(name, file, old, replacement, breaks, finder, scope, more);
     }
 
     @Override

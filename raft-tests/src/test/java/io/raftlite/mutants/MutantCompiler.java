@@ -71,7 +71,7 @@ final class MutantCompiler {
     }
 
     /**
-     * Returns the classes of the changed file by their names.
+     * Returns the classes of the changed files by their names.
      *
      * @throws IllegalStateException if the text to replace is not there exactly once, or the result does not compile
      */
@@ -88,7 +88,11 @@ final class MutantCompiler {
             if (!compiled) {
                 throw new IllegalStateException("\"" + mutant.name() + "\" is no Java: " + complaints);
             }
-            return memory.classes();
+            Map<String, byte[]> classes = new TreeMap<>(memory.classes());
+            for (Mutant other : mutant.others()) {
+                classes.putAll(compile(other));
+            }
+            return classes;
         }
     }
 

@@ -116,7 +116,7 @@ class MutantsTest {
      */
     @Test
     void every_deliberate_fault_still_matches_the_sources() {
-        assertThat(Mutants.all())
+        assertThat(Mutants.all().stream().flatMap(mutant -> Stream.concat(Stream.of(mutant), mutant.others().stream())))
                 .allSatisfy(mutant -> assertThat(MutantCompiler.mutated(mutant)).contains(mutant.replacement()));
     }
 

@@ -115,6 +115,8 @@ final class CatalogChecker {
                     before.group(entry.name()).filter(same -> same.id().equals(entry.id()));
             if (old.isEmpty()) {
                 run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
+                group.hadFixedRival = state.nodes().values().stream()
+                        .anyMatch(node -> node.kinds().contains("fixed:" + entry.name()));
                 created(group, entry);
             } else if (entry.move().isPresent()
                     && !entry.move().equals(old.get().move())) {

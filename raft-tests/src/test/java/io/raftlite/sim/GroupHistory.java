@@ -51,6 +51,9 @@ final class GroupHistory {
     /** Whether the catalog has recorded that it was founded. */
     boolean isFounded;
 
+    /** Whether a node had registered its name for a fixed group when the catalog created it. */
+    boolean hadFixedRival;
+
     /** Whether it has left the catalog. */
     boolean isDeleted;
 

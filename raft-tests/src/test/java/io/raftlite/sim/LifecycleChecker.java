@@ -157,7 +157,8 @@ final class LifecycleChecker {
                 && status.configurationIndex() <= status.commitIndex()
                 && copy.logId == group.firstLog()
                 && !configuration.members().isEmpty()) {
-            boolean grows = configuration.members().size() > group.committed.members().size();
+            boolean grows =
+                    configuration.members().size() > group.committed.members().size();
             committed(group, status);
             if (grows && status.isLeader()) {
                 run.nemesis().aimAt(copy);
@@ -312,7 +313,9 @@ final class LifecycleChecker {
         long catalogLog = catalog == null || catalog.logId == 0 ? root.firstLog() : catalog.logId;
         List<GroupHistory> earlier =
                 bearers.computeIfAbsent(new Name(catalogLog, group.name), none -> new ArrayList<>());
-        boolean hasSuccessor = earlier.contains(group) && earlier.get(earlier.size() - 1) != group;
+        boolean hasSuccessor = earlier.contains(group)
+                && earlier.subList(earlier.indexOf(group) + 1, earlier.size()).stream()
+                        .anyMatch(later -> !hasLeftWithName(group, later) && !hasLeftWithName(later, group));
         boolean isDeleteDone = group.isDeleteDone;
         boolean mayNotKnow = mayNotKnowOfDelete(copy);
         boolean mustHalt = mustHalt(copy);
@@ -329,6 +332,13 @@ final class LifecycleChecker {
             }
             acknowledged(copy, index, result);
         };
+    }
+
+    /** Returns whether the catalog has forgotten the name of a fixed group, because its nodes were removed from the cluster. */
+    private boolean hasLeftWithName(GroupHistory fixed, GroupHistory created) {
+        return !fixed.isRunTime
+                && !created.hadFixedRival
+                && fixed.copies.stream().anyMatch(copy -> everRemoved.contains(copy.id()));
     }
 
     /** Returns whether a copy is the only voter of a log that it has founded alone, although a member has called it wiped. */

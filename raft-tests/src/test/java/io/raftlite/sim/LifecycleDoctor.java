@@ -106,7 +106,10 @@ final class LifecycleDoctor {
             if (host.isInstalled() && isRefused) {
                 advise("retire " + host.id());
                 host.retire();
-            } else if (host.isListening() && host.hasExcuse() && !host.copies().stream().allMatch(GroupCopy::runs) && restarted.add(host.id())) {
+            } else if (host.isListening()
+                    && host.hasExcuse()
+                    && !host.copies().stream().allMatch(GroupCopy::runs)
+                    && restarted.add(host.id())) {
                 // A node tries only once to open the data of a group.
                 advise("restart " + host.id());
                 host.stop(0);

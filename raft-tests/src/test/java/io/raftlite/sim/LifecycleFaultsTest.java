@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 class LifecycleFaultsTest {
-    private static final int SAMPLE = 4;
+    private static final int SAMPLE = 10;
 
     /** The number of seeds that reach every operation, fault and situation. */
     private static final int ENOUGH = 300;

@@ -1,10 +1,9 @@
 package io.raftlite.sim;
 
-import java.util.stream.Stream;
-import io.raftlite.Member;
 import static io.raftlite.sim.FaultContext.MILLI;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.storage.MemoryVolume;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Injects the faults of a {@link LifecycleRun}: at random times, and in the moments after an election, a start or a request. */
 final class LifecycleNemesis {
@@ -88,8 +88,13 @@ final class LifecycleNemesis {
     }
 
     private void injectSoon(LifecycleHost host, GroupCopy copy) {
-        long roundNanos = run.settings().baseline().maxDelay().plus(run.settings().baseline().maxFlush()).toNanos();
-        run.eventQueue().in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos), () -> inject(host, copy));
+        long roundNanos = run.settings()
+                .baseline()
+                .maxDelay()
+                .plus(run.settings().baseline().maxFlush())
+                .toNanos();
+        run.eventQueue()
+                .in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos), () -> inject(host, copy));
     }
 
     boolean isNetworkSlow() {
@@ -173,15 +178,19 @@ final class LifecycleNemesis {
     private static boolean hasOthers(GroupCopy copy) {
         List<LifecycleHost> holders = holders(copy);
         return !holders.isEmpty()
-                && Stream.concat(copy.group.founders.stream(), copy.group.committed.members().stream().map(Member::id))
+                && Stream.concat(
+                                copy.group.founders.stream(),
+                                copy.group.committed.members().stream().map(Member::id))
                         .filter(node -> copy.group.committed.contains(node) || !copy.group.isRunTime)
-                        .anyMatch(node -> holders.stream().noneMatch(holder -> holder.id().equals(node)));
+                        .anyMatch(node ->
+                                holders.stream().noneMatch(holder -> holder.id().equals(node)));
     }
 
-    /** Returns the nodes that have entries of the log of a copy. */
+    /** Returns the nodes that have entries of the log of a copy; for an empty copy, those of the first log. */
     private static List<LifecycleHost> holders(GroupCopy copy) {
+        long logId = copy.status.lastIndex() == 0 ? copy.group.firstLog() : copy.logId;
         return copy.group.copies.stream()
-                .filter(other -> other.isKept() && other.status.lastIndex() > 0 && other.logId == copy.logId)
+                .filter(other -> other.isKept() && other.status.lastIndex() > 0 && other.logId == logId)
                 .map(other -> other.host)
                 .toList();
     }

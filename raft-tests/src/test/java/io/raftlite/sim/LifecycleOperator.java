@@ -63,7 +63,8 @@ final class LifecycleOperator {
             if (run.hasFaults() && checker.root() != null) {
                 String name = random.oneOf(settings.names());
                 Operation operation = random.oneOf(settings.operations());
-                boolean lacksGroup = operation.needsCatalog() && catalog().group(name).isEmpty();
+                boolean lacksGroup =
+                        operation.needsCatalog() && catalog().group(name).isEmpty();
                 execute(lacksGroup ? Operation.CREATE : operation, name);
             }
             if (run.hasFaults()) {
@@ -253,7 +254,9 @@ final class LifecycleOperator {
 
     private boolean reinstall() {
         List<NodeId> removed = new ArrayList<>();
-        for (int left = random.oneOf(List.of(1, 2, 2)); left > 0 && checker.nodes().size() > 1; left--) {
+        for (int left = random.oneOf(List.of(1, 2, 2));
+                left > 0 && checker.nodes().size() > 1;
+                left--) {
             NodeId node = victim();
             if (remove(node) && wipe(run.host(node))) {
                 removed.add(node);

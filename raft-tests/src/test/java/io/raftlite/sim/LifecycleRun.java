@@ -24,6 +24,9 @@ import java.util.function.Supplier;
  * the shipped classes, so it needs an {@link EngineClassLoader}. Everything follows from the seed.
  */
 final class LifecycleRun implements SimWorld {
+    /** The faults of a busy run end early, because many short runs find more than a few long ones. */
+    private static final long MAX_FAULT_EVENTS = 30_000;
+
     private static final long MAX_EVENTS = 3_000_000;
 
     private record Event(long nanos, Supplier<String> text) {}
@@ -64,7 +67,7 @@ final class LifecycleRun implements SimWorld {
         eventQueue.limit(MAX_EVENTS);
         Optional<Throwable> failure = threads.run(() -> {
             begin();
-            threads.sleep(settings.faultsNanos());
+            threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
             endFaults();
             checkLiveness();
         });
@@ -184,6 +187,8 @@ final class LifecycleRun implements SimWorld {
     }
 
     private void checkLiveness() {
+        // A pause cannot be cut short.
+        hosts.values().forEach(host -> threads.sleep(host.pausedUntilNanos() - eventQueue.now()));
         long calmNanos = eventQueue.now();
         LifecycleDoctor doctor = new LifecycleDoctor(this);
         if (doctor.awaitRest()) {

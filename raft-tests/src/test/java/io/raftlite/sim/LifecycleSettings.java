@@ -1,13 +1,13 @@
 package io.raftlite.sim;
 
-import io.raftlite.sim.LifecycleOperator.Operation;
-import io.raftlite.sim.LifecycleNemesis.Fault;
-import java.util.Collections;
-import java.util.stream.Stream;
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.sim.LifecycleNemesis.Fault;
+import io.raftlite.sim.LifecycleOperator.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a seed chooses for a {@link LifecycleRun}. It switches on only some operations and faults, with random weights, so that
@@ -69,8 +69,8 @@ record LifecycleSettings(
         // Groups need spare nodes to move, which the operations on nodes would take away.
         boolean keepsNodes = !isPlain && random.happens(0.4);
         // A second log needs a majority of empty founders, and the absence of all others.
-        boolean refounds = !keepsNodes && random.happens(isPlain ? 0.5 : 0.1);
-        int founders = refounds ? 3 : random.oneOf(List.of(1, 1, 1, 3, 3, 3, 5, 5));
+        boolean refounds = !keepsNodes && random.happens(isPlain ? 0.6 : 0.15);
+        int founders = random.oneOf(refounds ? List.of(1, 3, 3, 3) : List.of(1, 1, 1, 3, 3, 3, 5, 5));
         int nodes = keepsNodes ? 5 : Math.max(founders, refounds ? 3 : random.oneOf(List.of(3, 3, 4, 5)));
         boolean hasFixed = !isPlain && random.happens(0.2);
         List<Operation> operations = some(
@@ -80,7 +80,7 @@ record LifecycleSettings(
                         .toList());
         List<Fault> faults = some(random, List.of(Fault.values()));
         if (refounds) {
-            favor(operations, Operation.REINSTALL_NODE, 4);
+            favor(operations, founders == 1 ? Operation.WIPE : Operation.REINSTALL_NODE, 4);
             favor(faults, Fault.SHIFT, 4);
         } else if (keepsNodes && random.happens(0.6)) {
             favor(operations, Operation.MOVE_BACK, 2);
@@ -100,7 +100,7 @@ record LifecycleSettings(
                 random.oneOf(keepsNodes ? List.of(1L, 2L, 4L) : List.of(2L, 5L, 10L)) * SECOND,
                 faults,
                 random.oneOf(List.of(6L, 15L, 40L)) * SECOND,
-                random.between(60, 150) * SECOND,
+                random.between(60, 130) * SECOND,
                 refounds ? 0.35 : random.oneOf(List.of(0.0, 0.05, 0.15, 0.3)),
                 random.oneOf(List.of(0.1, 0.3, 0.7)),
                 keepsNodes && random.happens(0.7) ? 0.35 : random.oneOf(List.of(0.0, 0.0, 0.1)),

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,13 @@ public final class SimJdk {
 
     public static long nextLong(ThreadLocalRandom random) {
         return SimJvm.current().random().next();
+    }
+
+    /** The JDK computes this with {@code BigDecimal}, and the links do so for each probe. */
+    public static Duration multipliedBy(Duration time, long factor) {
+        return time.getSeconds() < 1_000 && factor < 1_000
+                ? Duration.ofNanos(time.toNanos() * factor)
+                : time.multipliedBy(factor);
     }
 
     public static int availableProcessors(Runtime runtime) {
