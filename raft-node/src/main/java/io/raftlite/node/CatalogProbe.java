@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,21 +53,32 @@ final class CatalogProbe {
     }
 
     /**
-     * Asks all other members at once; blocks for a few seconds at most. Empty if none responds that knows enough.
+     * Asks all other members at once, and then their leader; blocks for a few seconds at most. Empty if none responds that knows enough.
      *
      * @param own the status of the catalog's group at this node
      * @param cluster that group's cluster id
      */
     Optional<Listing> ask(Status own, String cluster) {
-        List<CompletableFuture<Optional<PeerReport>>> reports = PeerApiClient.others(own).stream()
-                .map(member -> CompletableFuture.supplyAsync(() -> peers.tryStatus(member), background))
+        List<String> known = PeerApiClient.others(own);
+        List<PeerReport> reports = ask(known);
+        // The leader may have joined after this node was removed.
+        List<String> leaders = reports.stream()
+                .flatMap(report -> report.leaderAddress().stream())
+                .filter(leader -> !known.contains(leader))
+                .distinct()
                 .toList();
-        return reports.stream()
-                .flatMap(report -> report.join().stream())
+        return Stream.concat(reports.stream(), ask(leaders).stream())
                 .filter(report -> report.text("clusterId").equals(cluster) && isSameLog(report, own))
                 .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
-                .max(Comparator.comparingLong(CatalogProbe::applied))
+                .max(Comparator.comparingLong(CatalogProbe::applied).thenComparing(report -> showsRemoval(report, own)))
                 .flatMap(report -> list(report, showsRemoval(report, own)));
+    }
+
+    private List<PeerReport> ask(List<String> members) {
+        List<CompletableFuture<Optional<PeerReport>>> reports = members.stream()
+                .map(member -> CompletableFuture.supplyAsync(() -> peers.tryStatus(member), background))
+                .toList();
+        return reports.stream().flatMap(report -> report.join().stream()).toList();
     }
 
     /**

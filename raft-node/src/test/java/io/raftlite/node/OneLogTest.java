@@ -211,6 +211,32 @@ class OneLogTest {
     }
 
     @Test
+    void a_removed_node_learns_of_a_delete_from_a_leader_that_it_has_never_known() throws Exception {
+        startGroups("A", alone("A", QUICK));
+        startGroups("B", joining("B"));
+        awaitVoters(catalog("B"), 2);
+        done(nodes.get("A").create("orders", "sum", Set.of("B"), WAIT));
+        lead("B");
+        remove("B");
+        startGroups("C", joining("C"));
+        awaitVoters(catalog("C"), 2);
+        lead("C");
+
+        done(nodes.get("C").remove("orders", WAIT));
+
+        await().atMost(WAIT).until(() -> nodes.get("B").find("orders").isEmpty());
+    }
+
+    private void lead(String node) {
+        await().atMost(WAIT).ignoreExceptions().until(() -> {
+            if (!catalog(node).status().isLeader()) {
+                catalog("A").transferLeadership(NodeId.of(node)).get(1, MINUTES);
+            }
+            return catalog(node).status().isLeader();
+        });
+    }
+
+    @Test
     void a_move_can_be_canceled_after_its_source_has_left_the_cluster() throws Exception {
         startFounder("A");
         done(startFounder("B").create("orders", "sum", Set.of("B"), WAIT));

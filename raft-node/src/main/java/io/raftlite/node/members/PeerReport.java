@@ -1,9 +1,11 @@
 package io.raftlite.node.members;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
+import java.util.Optional;
 
 /**
  * The response of another member to {@code GET /api/v1/status}.
@@ -44,6 +46,17 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
                                 && new PeerReport(member, other, askedNanos)
                                         .text("id")
                                         .equals(id.value()));
+    }
+
+    /** Returns the address of the member that it follows; empty if it knows no leader. */
+    public Optional<String> leaderAddress() {
+        JsonArray members = json.get("members") instanceof JsonArray all ? all : new JsonArray();
+        return members.asList().stream()
+                .filter(JsonElement::isJsonObject)
+                .map(one -> new PeerReport(member, one.getAsJsonObject(), askedNanos))
+                .filter(one -> one.text("leader").equals("true"))
+                .map(one -> one.text("url"))
+                .findAny();
     }
 
     /** Returns whether it is the report of this member of this cluster. */
