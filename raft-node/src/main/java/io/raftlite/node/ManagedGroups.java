@@ -62,8 +62,6 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     /** A command of a full catalog takes milliseconds, so a start must not replay the usual 64 MB of them. */
     private static final int MAX_REPLAYED_ENTRIES = 500;
 
-    private static final long PROBE_NANOS = Duration.ofSeconds(3).toNanos();
-
     private record Known(GroupFile file, String cluster) {}
 
     private final NodeHost host;
@@ -83,7 +81,6 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     private final String clusterName;
 
     private volatile @Nullable SerialTask task;
-    private volatile long probedNanos = System.nanoTime();
 
     /** Starts the group of the catalog. */
     ManagedGroups(NodeHost host, HostedGroups groups, Map<String, Kind> kinds, BiConsumer<String, RaftNode> onStart)
@@ -122,13 +119,13 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     /** Reopens the groups that have data here, and begins to follow the catalog. One that cannot start leaves the others running. */
     void start() throws NodeException {
         Map<String, Birth> births = readDirectories();
-        Optional<CatalogProbe.Listing> listing = births.isEmpty() ? Optional.empty() : probe();
+        CatalogProbe probe = new CatalogProbe(host.security().peers(), host.background());
+        String cluster = catalog.served().report().cluster();
+        RemovalMonitor removal = new RemovalMonitor(config.name(), this, this, () -> probe.ask(status(), cluster));
+        births.keySet().removeAll(removal.check());
         births.forEach((name, birth) -> {
             try {
-                GroupFile file = requireNonNull(known.get(name)).file;
-                if (listing.isEmpty() || mayRun(name, file, listing.get())) {
-                    start(name, file, Map.of(), birth);
-                }
+                start(name, requireNonNull(known.get(name)).file, Map.of(), birth);
             } catch (IOException | RuntimeException failure) {
                 logCannotStart(name, failure);
             }
@@ -144,7 +141,10 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                     var unusedResult = catalog.takeSnapshot();
                 });
         var unusedProbe = host.checks()
-                .add(config.name() + " [GROUP] the check of its removal", this::needsProbe, this::checkRemoval);
+                .add(
+                        config.name() + " [GROUP] the check of its removal",
+                        () -> !catalog.isStopping() && removal.isDue(),
+                        removal::check);
         wake();
     }
 
@@ -170,51 +170,6 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
 
     private void logCannotStart(String name, Exception failure) {
         logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, failure.getMessage());
-    }
-
-    private Optional<CatalogProbe.Listing> probe() {
-        probedNanos = System.nanoTime();
-        return new CatalogProbe(host.security().peers(), host.background())
-                .ask(status(), catalog.served().report().cluster());
-    }
-
-    /**
-     * Returns whether a group may run. One that a removed node will never get a leftover for is deleted here. A recovered catalog
-     * may lack a group that was not deleted, so it deletes nothing.
-     */
-    private boolean mayRun(String name, GroupFile file, CatalogProbe.Listing listing) throws IOException {
-        boolean isRecovered = status().configuration().recoveries() > 0;
-        if (!listing.isRemoved()) {
-            return isRecovered || !listing.hasOther(name, file.id());
-        }
-        boolean isListed = listing.has(name, file.id());
-        if (!isListed && !isRecovered) {
-            delete(name);
-        }
-        return isListed;
-    }
-
-    /** A node that no leader of the catalog contacts may have been removed. */
-    private boolean needsProbe() {
-        return !known.isEmpty()
-                && !catalog.isStopping()
-                && status().leader().isNone()
-                && System.nanoTime() - probedNanos >= PROBE_NANOS;
-    }
-
-    private void checkRemoval() {
-        Map<String, Known> before = new TreeMap<>(known);
-        probe().filter(CatalogProbe.Listing::isRemoved)
-                .ifPresent(listing -> before.forEach((name, group) -> {
-                    try {
-                        if (group.equals(known.get(name)) && !mayRun(name, group.file, listing)) {
-                            groups.abandon(name);
-                        }
-                    } catch (IOException failure) {
-                        logger.warn(
-                                "{} [GROUP] cannot delete the group {}: {}", config.name(), name, failure.getMessage());
-                    }
-                }));
     }
 
     private boolean needsSnapshot() {
@@ -359,7 +314,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     @Override
     public void stop(String group) {
         logger.warn(
-                "{} [GROUP] stops its copy of the group {}, and keeps the data: another group has that name now",
+                "{} [GROUP] stops its copy of the group {}, and keeps the data: the catalog lists another group with that name, or none",
                 config.name(),
                 group);
         groups.abandon(group);
