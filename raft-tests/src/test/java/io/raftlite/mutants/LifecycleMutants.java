@@ -52,11 +52,15 @@ final class LifecycleMutants {
                                 "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;",
                                 "return false;"),
                 of(
-                        "the catalog ignores the names of fixed groups",
-                        CATALOG + "Catalog.java",
-                        ".filter(node -> node.hasFixed(group))",
-                        ".filter(node -> false)",
-                        "one group for a name"),
+                                "the catalog ignores the names of fixed groups",
+                                CATALOG + "Catalog.java",
+                                ".filter(node -> node.hasFixed(group))",
+                                ".filter(node -> false)",
+                                "one group for a name")
+                        .and(
+                                CATALOG + "FoundingPlanner.java",
+                                "if (state.isTaken(name)) {",
+                                "if (!founder.mayFound()) { return Optional.of(new Permit(name, true)); } else if (state.isTaken(name)) {"),
                 of(
                         "a removed node keeps its deleted groups",
                         "node/CatalogProbe.java",

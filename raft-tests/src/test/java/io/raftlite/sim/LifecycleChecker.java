@@ -344,7 +344,6 @@ final class LifecycleChecker {
     /** Returns whether a copy is the only voter of a log that it has founded alone, although a member has called it wiped. */
     boolean mustHalt(GroupCopy copy) {
         long agoNanos = copy.host.program().calledWipedAgoNanos(copy);
-        run.count(LifecycleSituation.SOLE_FOUNDER_CALLED_WIPED, agoNanos >= 0 && copy.isSoleFounder());
         return agoNanos > HALTING_NANOS && copy.isSoleFounder();
     }
 

@@ -250,8 +250,16 @@ final class LifecycleHost implements SimMachine {
      * member begins after others have gone.
      */
     boolean canCreate(String name) {
+        // The target of a move is seldom late, unless it is a founder: that holds up all further moves.
+        boolean isFounder = run.checker()
+                .catalogs()
+                .latest()
+                .group(name)
+                .filter(group -> group.founders().containsKey(id.value()))
+                .isPresent();
+        double probability = run.settings().lateStarts() * (isFounder ? 1 : 0.2);
         long untilNanos = lateUntilNanos.computeIfAbsent(
-                name, none -> random.happens(run.settings().lateStarts()) ? now() + random.between(0, 60 * SECOND) : 0);
+                name, none -> random.happens(probability) ? now() + random.between(0, 60 * SECOND) : 0);
         if (run.hasFaults() && now() < untilNanos) {
             return false;
         }
@@ -305,6 +313,10 @@ final class LifecycleHost implements SimMachine {
         boolean isOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != receiver.incarnation();
         if (isOtherDisk && !SimJvm.current().hasEnded()) {
             run.count(LifecycleSituation.NODE_CALLED_WIPED, !wasCalledWiped);
+            run.count(
+                    LifecycleSituation.SOLE_FOUNDER_CALLED_WIPED,
+                    !wasCalledWiped
+                            && copies.values().stream().anyMatch(copy -> copy.logId != 0 && copy.isSoleFounder()));
             wasCalledWiped = true;
             program.calledWiped(receiver.incarnation());
         }

@@ -3,7 +3,6 @@ package io.raftlite.sim;
 import static io.raftlite.sim.FaultContext.MILLI;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
-import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.storage.MemoryVolume;
 import java.time.Duration;
@@ -113,7 +112,7 @@ final class LifecycleNemesis {
     private void inject(LifecycleHost host, GroupCopy aimedAt) {
         Fault fault = random.oneOf(run.settings().faults());
         GroupCopy copy = (aimedAt == null ? host.copies().stream() : Stream.of(aimedAt))
-                .filter(own -> fault == Fault.SHIFT && hasOthers(own))
+                .filter(own -> fault == Fault.SHIFT && isWorthShift(own))
                 .findAny()
                 .orElse(null);
         if (fault == Fault.SHIFT && copy == null) {
@@ -174,16 +173,20 @@ final class LifecycleNemesis {
         }
     }
 
-    /** Returns whether a shift would leave some member of a group, so that it is more than an outage of all. */
-    private static boolean hasOthers(GroupCopy copy) {
-        List<LifecycleHost> holders = holders(copy);
+    /**
+     * Returns whether a shift is worth its outage: a majority of the founders would stay without the log of a copy, or that is a
+     * second log. Other shifts are rare, because they also end the absence of those members.
+     */
+    private boolean isWorthShift(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        List<NodeId> holders = holders(copy).stream().map(LifecycleHost::id).toList();
+        long others = group.founders.stream()
+                .filter(node -> !holders.contains(node) && (!group.isRunTime || group.committed.contains(node)))
+                .count();
+        boolean isSecondLog = copy.status.lastIndex() > 0 && copy.isFounder && copy.logId != group.firstLog();
         return !holders.isEmpty()
-                && Stream.concat(
-                                copy.group.founders.stream(),
-                                copy.group.committed.members().stream().map(Member::id))
-                        .filter(node -> copy.group.committed.contains(node) || !copy.group.isRunTime)
-                        .anyMatch(node ->
-                                holders.stream().noneMatch(holder -> holder.id().equals(node)));
+                && !group.isDeleted
+                && (2 * others > group.founders.size() || isSecondLog || random.happens(0.03));
     }
 
     /** Returns the nodes that have entries of the log of a copy; for an empty copy, those of the first log. */

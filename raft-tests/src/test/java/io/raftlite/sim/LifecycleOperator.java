@@ -7,7 +7,9 @@ import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -44,6 +46,7 @@ final class LifecycleOperator {
     private final LifecycleChecker checker;
     private final LifecycleClient client;
     private final Lots random;
+    private final Map<NodeId, Long> wipedNanos = new HashMap<>();
 
     LifecycleOperator(LifecycleRun run, Lots random) {
         this.run = run;
@@ -92,7 +95,7 @@ final class LifecycleOperator {
                     case ADD_NODE -> addNode().isPresent();
                     case REMOVE_NODE -> checker.nodes().size() > 2 && remove(victim());
                     case REPLACE_NODE -> replace(victim());
-                    case WIPE -> wipe(run.host(random.happens(0.3) ? NodeId.of("A") : random.oneOf(installed())));
+                    case WIPE -> wipeAny();
                     case REINSTALL_NODE -> reinstall();
                 };
         if (isDone) {
@@ -157,10 +160,10 @@ final class LifecycleOperator {
             return random.happens(0.1) && cancel(group);
         }
         NodeId to = prefer(targets, node -> !group.members().has(node.value()), 0.9);
-        return client.move(
-                group.name(),
-                random.oneOf(List.copyOf(group.members().addresses().keySet())),
-                to.value());
+        List<NodeId> members =
+                group.members().addresses().keySet().stream().map(NodeId::of).toList();
+        NodeId from = prefer(members, node -> history(group).copyAt(node).isPresent(), 0.7);
+        return client.move(group.name(), from.value(), to.value());
     }
 
     /** Cancels the open move, or one that it begins itself. */
@@ -269,10 +272,18 @@ final class LifecycleOperator {
                                 run.host(node).contact() != null || client.members(checker.root(), "add", node, ""));
     }
 
+    /** Prefers the first founder, and mostly leaves a new disk the time to show what it does. */
+    private boolean wipeAny() {
+        NodeId node = random.happens(0.3) ? NodeId.of("A") : random.oneOf(installed());
+        boolean isNew = wipedNanos.containsKey(node) && run.eventQueue().now() - wipedNanos.get(node) < 30 * SECOND;
+        return (!isNew || random.happens(0.03)) && wipe(run.host(node));
+    }
+
     private boolean wipe(LifecycleHost host) {
         if (!run.hasFaults() || !host.isInstalled() || !mayWipe(host)) {
             return false;
         }
+        wipedNanos.put(host.id(), run.eventQueue().now());
         run.count(LifecycleSituation.DISK_WIPED, true);
         host.wipe(random.between(0, random.happens(0.5) ? SECOND : 10 * SECOND));
         return true;

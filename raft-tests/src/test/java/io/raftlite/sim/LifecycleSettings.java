@@ -99,7 +99,7 @@ record LifecycleSettings(
                 (int) random.between(1, 3),
                 random.oneOf(keepsNodes ? List.of(1L, 2L, 4L) : List.of(2L, 5L, 10L)) * SECOND,
                 faults,
-                random.oneOf(List.of(6L, 15L, 40L)) * SECOND,
+                random.oneOf(refounds || keepsNodes ? List.of(4L, 8L, 15L) : List.of(6L, 15L, 40L)) * SECOND,
                 random.between(60, 130) * SECOND,
                 refounds ? 0.35 : random.oneOf(List.of(0.0, 0.05, 0.15, 0.3)),
                 random.oneOf(List.of(0.1, 0.3, 0.7)),
