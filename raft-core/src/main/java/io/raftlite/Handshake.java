@@ -57,8 +57,8 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
             return Verdict.RECEIVER_WIPED;
         }
         // A sender with a newer configuration may have been removed and added again with its present incarnation since
-        // our configuration. A higher index means newer only within one log, or if all we have is an uncommitted first
-        // entry.
+        // our configuration. A higher index means newer only within one log. Founding says why it also counts if we
+        // have nothing but an uncommitted first entry.
         boolean hasOnlyId = logId == LogId.NONE && configurationIndex == 1;
         boolean isAhead = (isSameLog || hasOnlyId) && sender.configurationIndex > configurationIndex;
         if (peerIncarnation != 0 && peerIncarnation != sender.incarnation && !isAhead) {

@@ -131,8 +131,7 @@ final class MembershipChanger {
     }
 
     private void append(Configuration next) {
-        // A recovered log keeps the derived id: a new member that replays it may meet an original one in its old
-        // entries.
+        // A recovered log keeps the derived id: a new member that replays it may meet an original one.
         boolean keepsId = hasLogId() || next.recoveries() > 0;
         Configuration configuration = keepsId ? next : next.withLogId(LogId.original(next.members(), server.term()));
         server.append(Entry.of(

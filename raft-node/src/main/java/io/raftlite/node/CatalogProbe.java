@@ -117,8 +117,7 @@ final class CatalogProbe {
                 JsonObject group = element.getAsJsonObject();
                 ids.put(group.get("name").getAsString(), group.get("id").getAsString());
             }
-            // A member that has restarted since its status lists the groups of an earlier index while it replays its
-            // log.
+            // A member that has restarted since its status may list the groups of an earlier index.
             boolean isSameStart =
                     peers.status(member.member()).text(PeerReport.START_ID).equals(member.text(PeerReport.START_ID));
             return isSameStart ? Optional.of(new Listing(ids, isRemoved)) : Optional.empty();

@@ -19,8 +19,7 @@ final class FoundingPlanner {
 
     /** Returns whether a founder of a group of the catalog may found its log. */
     static boolean mayFound(Catalog.State state, GroupEntry group, boolean isEmpty) {
-        // A leader of release 1.2 reports the first configuration, which is then all that the members with its log
-        // have.
+        // A leader of release 1.2 reports the first configuration, and may die before it appends another one.
         boolean lacksConfiguration =
                 !isEmpty && group.members().index() == 0 && group.members().recoveries() == 0;
         return lacksConfiguration
