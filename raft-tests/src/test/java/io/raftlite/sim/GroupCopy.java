@@ -61,13 +61,14 @@ final class GroupCopy {
         return node != null && !node.isStopping();
     }
 
-    /** Returns whether it has founded a second log alone, and is still its only voter. */
+    /** Returns whether it has founded a second log alone, and is still its only voter. It may also replay the log of an earlier disk. */
     boolean isSoleFounder() {
         return isFounder
                 && logId != group.firstLog()
                 && group.founders.size() == 1
                 && status.configuration().voters().size() == 1
-                && status.configuration().isVoter(id());
+                && status.configuration().isVoter(id())
+                && status.configuration().member(id()).orElseThrow().incarnation() == incarnation;
     }
 
     @Override

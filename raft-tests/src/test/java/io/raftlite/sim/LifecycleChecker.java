@@ -45,6 +45,9 @@ final class LifecycleChecker {
     /** The groups of each name, in the order of their first acknowledgements. */
     private final Map<Name, List<GroupHistory>> bearers = new HashMap<>();
 
+    /** For each log, the log of the catalog under which it was founded. */
+    private final Map<Long, Long> catalogLogs = new HashMap<>();
+
     /** Since when each node could ask a member for the catalog, without a break. */
     private final Map<NodeId, Long> connectedNanos = new HashMap<>();
 
@@ -177,10 +180,16 @@ final class LifecycleChecker {
         copy.logId = logId;
         if (!group.logs.contains(logId)) {
             group.logs.add(logId);
+            catalogLogs.put(logId, catalogLogAt(copy.host));
             run.note(() -> copy + " knows log number " + group.logs.size() + ", with the id " + logId);
             require(group.logs.size() == 1 || group.mayHaveSecondLog, group, "a group is founded twice", copy);
             run.count(LifecycleSituation.SECOND_LOG, group.logs.size() > 1);
         }
+    }
+
+    private long catalogLogAt(LifecycleHost host) {
+        GroupCopy catalog = host.copy(Catalog.NAME);
+        return catalog == null || catalog.logId == 0 ? root.firstLog() : catalog.logId;
     }
 
     private void committed(GroupHistory group, Status status) {
@@ -309,8 +318,9 @@ final class LifecycleChecker {
     BiConsumer<Long, NumberList.Summary> writes(GroupCopy copy, long number) {
         GroupHistory group = copy.group;
         submitted.put(number, group);
-        GroupCopy catalog = copy.host.copy(Catalog.NAME);
-        long catalogLog = catalog == null || catalog.logId == 0 ? root.firstLog() : catalog.logId;
+        // A copy that has just joined knows no log yet, and forwards the write.
+        long log = copy.logId != 0 || group.logs.isEmpty() ? copy.logId : group.logs.get(group.logs.size() - 1);
+        long catalogLog = catalogLogs.getOrDefault(log, catalogLogAt(copy.host));
         List<GroupHistory> earlier =
                 bearers.computeIfAbsent(new Name(catalogLog, group.name), none -> new ArrayList<>());
         boolean hasSuccessor = earlier.contains(group)
