@@ -198,10 +198,10 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         NodeConfig own = config.inGroup(name, birth.self(), members);
         try {
             Kind kind = kind(file.kind());
-            RaftNode group = groups.start(
-                    name,
-                    () -> kind.start(
-                            name, own, Optional.of(new NodeBootstrap.CatalogIdentity(birth, file.firstIndex()))));
+            RaftNode group = groups.start(name, () -> {
+                claimDirectory(name, Optional.of(file));
+                return kind.start(name, own, Optional.of(new NodeBootstrap.CatalogIdentity(birth, file.firstIndex())));
+            });
             known.put(name, new Known(file, birth.cluster()));
             group.callContext().guardChanges(change -> awaitNoOldData(name, group, change));
             // A new leader reports the members, and continues a move.
@@ -213,6 +213,29 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
             notifyStart(name, group);
         } catch (NodeException refused) {
             throw new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    /**
+     * Marks a directory that has no identity yet for the group that is starting in it. An earlier start may have failed, and left
+     * its file, which would make the node take a fixed group for that one, and delete it. Groups start one at a time.
+     *
+     * @param file empty for a fixed group
+     */
+    void claimDirectory(String name, Optional<GroupFile> file) throws NodeException {
+        Path directory = directory(name);
+        try {
+            boolean isNew = !config.inMemory() && DataDirectory.birth(directory).isEmpty();
+            if (isNew && file.isPresent()) {
+                file.get().write(directory);
+            } else if (isNew) {
+                GroupFile.delete(directory);
+            } else if (!config.inMemory() && file.isEmpty() && GroupFile.exists(directory)) {
+                throw new NodeException(
+                        directory + " has a group that was created at run time; delete that one, or rename this one");
+            }
+        } catch (IOException failure) {
+            throw new NodeException("cannot use " + directory + ": " + failure.getMessage(), failure);
         }
     }
 
@@ -361,9 +384,6 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         if (groups.find(group.name()).isPresent()
                 || (earlier.isPresent() && !GroupFile.read(directory).equals(Optional.of(file)))) {
             throw new IOException("this node has another group with that name; delete one of them");
-        }
-        if (!config.inMemory() && earlier.isEmpty()) {
-            file.write(directory);
         }
         start(group.name(), file, group.members().addresses(), earlier.orElse(birth));
         logger.info("{} [GROUP] has started the group {} kind={}", config.name(), group.name(), group.kind());

@@ -239,7 +239,12 @@ public final class RaftGroups implements AutoCloseable {
         requireFixed(name);
         locator.opening();
         try {
-            return groups.start(name, () -> start.with(config.inGroup(name, isMember)));
+            return groups.start(name, () -> {
+                if (managed.isPresent()) {
+                    managed.get().claimDirectory(name, Optional.empty());
+                }
+                return start.with(config.inGroup(name, isMember));
+            });
         } finally {
             locator.opened();
             managed.ifPresent(ManagedGroups::wake);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
+import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
@@ -232,8 +233,22 @@ class OneLogTest {
             if (!catalog(node).status().isLeader()) {
                 catalog("A").transferLeadership(NodeId.of(node)).get(1, MINUTES);
             }
-            return catalog(node).status().isLeader();
+            boolean leads = catalog(node).status().isLeader();
+            // A new leader takes no change of members before it has committed an entry.
+            catalog(node).ready().get(1, MINUTES);
+            return leads;
         });
+    }
+
+    @Test
+    void a_fixed_group_is_not_taken_for_a_created_one_whose_start_has_failed_in_its_directory() throws Exception {
+        new GroupFile("earlier", "sum", 1).write(directory.resolve("A/groups/orders"));
+        add(startGroups("A", alone("A", QUICK)).group("orders", new Sum()), 1);
+        stop();
+
+        RaftNode fixed = startGroups("A", alone("A", QUICK)).group("orders", new Sum());
+
+        assertThat(add(fixed, 2)).isEqualTo(3);
     }
 
     @Test

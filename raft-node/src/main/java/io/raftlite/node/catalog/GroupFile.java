@@ -39,6 +39,13 @@ public record GroupFile(String id, String kind, long firstIndex) {
         return Files.exists(directory.resolve(NAME));
     }
 
+    /** Durably deletes the file of a directory, if there is one. */
+    public static void delete(Path directory) throws IOException {
+        if (Files.deleteIfExists(directory.resolve(NAME))) {
+            DataDirectory.sync(directory);
+        }
+    }
+
     /** Creates the directory, with this file. */
     public void write(Path directory) throws IOException {
         OwnerOnlyFiles.createDirectory(directory);
