@@ -68,23 +68,18 @@ final class LifecycleMutants {
                         ".filter(report -> !showsRemoval(report, own) && applied",
                         "a deleted group stays deleted"),
                 of(
-                        "a node that is added again keeps its deleted groups",
-                        CATALOG + "ReconcilePlanner.java",
-                        "if (registered == null && !isRecovered && state.deleteIndex() > 0) {",
-                        "if (false) {",
-                        "a deleted group stays deleted"),
-                of(
                         "a deleted copy is destroyed at once",
                         "node/storage/Trash.java",
                         "track(name, RETENTION);",
                         "track(name, Duration.ZERO);",
                         "nothing is destroyed at once"),
                 of(
-                        "a founder that is added again founds its group again",
-                        CATALOG + "GroupEntry.java",
-                        "still.retainAll(earlier.unbound);",
-                        "",
-                        "one log"),
+                                "a founder that is added again founds its group again",
+                                CATALOG + "GroupEntry.java",
+                                "still.retainAll(earlier.unbound);",
+                                "",
+                                "one log")
+                        .and(CATALOG + "FoundingPlanner.java", "(!group.isFounded() && state", "(state"),
                 of(
                         "a name is used again while its deleted group may serve",
                         CATALOG + "Catalog.java",

@@ -24,7 +24,7 @@ class LifecycleFaultsTest {
     private static final int SAMPLE = 10;
 
     /** The number of seeds that reach every operation, fault and situation. */
-    private static final int ENOUGH = 300;
+    private static final int ENOUGH = 500;
 
     private static final int REPORTED_EVENTS = 150;
 
