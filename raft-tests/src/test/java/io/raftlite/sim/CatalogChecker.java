@@ -146,6 +146,16 @@ final class CatalogChecker {
         run.count(LifecycleSituation.GROUP_CREATED, true);
         checker.require(!group.isDeleted, group, "a deleted group has come back", group);
         checker.require(isWanted("PUT", group), group, "a late create brings a deleted name back", group);
+        for (GroupHistory earlier : checker.groups()) {
+            boolean isRival = earlier.isDeleted
+                    && earlier.name.equals(group.name)
+                    && checker.root().logs.size() == 1;
+            checker.require(
+                    !isRival || !checker.hasAllVoters(earlier),
+                    earlier,
+                    "a name is used again while its deleted group may serve",
+                    earlier);
+        }
         entry.founders().keySet().forEach(node -> group.founders.add(NodeId.of(node)));
         // A create passes its check while a group has the name, and may be applied after that one is deleted.
         attempts.stream()

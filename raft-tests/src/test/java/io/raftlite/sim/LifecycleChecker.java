@@ -256,12 +256,25 @@ final class LifecycleChecker {
         return false;
     }
 
+    /** Returns whether all voters of a group still have their copies, at nodes for which the catalog waits. */
+    boolean hasAllVoters(GroupHistory group) {
+        return group.committedIndex > 0
+                && group.committed.voters().stream()
+                        .allMatch(node -> !everRemoved.contains(node)
+                                && group.copyAt(node)
+                                        .filter(LifecycleChecker::isInPlace)
+                                        .isPresent());
+    }
+
+    private static boolean isInPlace(GroupCopy copy) {
+        return copy.host.volume().exists(directory(copy.group.name).resolve("identity"));
+    }
+
     /** Called once a second. */
     void tick() {
         for (LifecycleHost host : run.hosts()) {
             for (GroupCopy copy : List.copyOf(host.copies())) {
-                if (!copy.runs()
-                        && !host.volume().exists(directory(copy.group.name).resolve("identity"))) {
+                if (!copy.runs() && !isInPlace(copy)) {
                     gone(copy);
                 }
             }
