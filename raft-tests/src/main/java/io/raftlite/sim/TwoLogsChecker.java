@@ -18,8 +18,11 @@ final class TwoLogsChecker implements Observer {
 
     private final Map<Position, Entry> committed = new HashMap<>();
 
+    /** A committed log id, and the last index of the server before it learned that id. */
+    private record Known(long logId, long lastIndexBefore) {}
+
     /** The committed log id of each disk, by its incarnation. */
-    private final Map<Long, Long> logIds = new HashMap<>();
+    private final Map<Long, Known> logIds = new HashMap<>();
 
     /** Begins with what a simulation has committed so far, and follows it from now on. */
     void follow(Simulation world) {
@@ -52,10 +55,14 @@ final class TwoLogsChecker implements Observer {
     @Override
     public void onIteration(SimServer server, Status before, Status now) {
         if (now.logId() == 0) {
+            // The commit of the id is stored with the next entry. A server that restarts without one has no command.
+            logIds.computeIfPresent(
+                    server.incarnation(), (disk, known) -> now.lastIndex() <= known.lastIndexBefore ? null : known);
             return;
         }
         require(
-                logIds.computeIfAbsent(server.incarnation(), disk -> now.logId()) == now.logId(),
+                logIds.computeIfAbsent(server.incarnation(), disk -> new Known(now.logId(), before.lastIndex())).logId
+                        == now.logId(),
                 () -> "logs are never spliced: " + server + " has committed a second log id");
         ModelLog log = server.storage().log();
         for (long index = Math.max(before.commitIndex(), log.cut().index()) + 1; index <= now.commitIndex(); index++) {

@@ -36,6 +36,9 @@ final class GroupCopy {
     /** The committed id of its log; 0 until it has known one. */
     long logId;
 
+    /** Its last index before it learned that id. */
+    long lastIndexBeforeId;
+
     /** Null while it does not run. */
     RaftNode node;
 

@@ -155,6 +155,11 @@ final class LifecycleChecker {
         }
         if (status.logId() != 0 && status.logId() != copy.logId) {
             identified(copy, status.logId());
+            copy.lastIndexBeforeId = before.lastIndex();
+        } else if (status.logId() == 0 && status.lastIndex() <= copy.lastIndexBeforeId) {
+            // The commit of the id is stored with the next entry. A copy that restarts without one has no command, and
+            // may take another log.
+            copy.logId = 0;
         }
         if (status.configurationIndex() > group.committedIndex
                 && status.configurationIndex() <= status.commitIndex()
@@ -331,11 +336,7 @@ final class LifecycleChecker {
     BiConsumer<Long, NumberList.Summary> writes(GroupCopy copy, long number) {
         GroupHistory group = copy.group;
         submitted.put(number, group);
-        // A copy that has just joined knows no log yet, and forwards the write.
-        long log = copy.logId != 0 || group.logs.isEmpty() ? copy.logId : group.logs.get(group.logs.size() - 1);
-        long catalogLog = catalogLogs.getOrDefault(log, catalogLogAt(copy.host));
-        List<GroupHistory> earlier =
-                bearers.computeIfAbsent(new Name(catalogLog, group.name), none -> new ArrayList<>());
+        List<GroupHistory> earlier = bearers(copy);
         boolean hasSuccessor = earlier.contains(group)
                 && earlier.subList(earlier.indexOf(group) + 1, earlier.size()).stream()
                         .anyMatch(later -> !hasLeftWithName(group, later) && !hasLeftWithName(later, group));
@@ -350,11 +351,22 @@ final class LifecycleChecker {
                 require(!isDeleteDone, group, "a group acknowledges a write after its delete was done", copy);
                 require(!hasSuccessor, root, "two groups with one name acknowledge writes", copy);
             }
-            if (!earlier.contains(group) && !(mayNotKnow && !earlier.isEmpty())) {
-                earlier.add(group);
+            // The log may not have existed when the write began.
+            List<GroupHistory> known = bearers(copy);
+            if (!known.contains(group) && !(mayNotKnow && !known.isEmpty())) {
+                known.add(group);
             }
             acknowledged(copy, index, result);
         };
+    }
+
+    /** Returns the groups that have had the name of a copy, in the cluster that its log was founded in. */
+    private List<GroupHistory> bearers(GroupCopy copy) {
+        List<Long> logs = copy.group.logs;
+        // A copy that has just joined knows no log yet, and forwards its writes.
+        long log = copy.logId != 0 || logs.isEmpty() ? copy.logId : logs.get(logs.size() - 1);
+        long catalogLog = catalogLogs.getOrDefault(log, catalogLogAt(copy.host));
+        return bearers.computeIfAbsent(new Name(catalogLog, copy.group.name), none -> new ArrayList<>());
     }
 
     /** Returns whether the catalog has forgotten the name of a fixed group, because its nodes were removed from the cluster. */
