@@ -45,6 +45,7 @@ class MutantsTest {
     private static final long SEEDS = Long.getLong("raft.mutant.seeds", 1_000);
     private static final long SCENARIOS = 20;
     private static final Pattern ONLY = Pattern.compile(System.getProperty("raft.mutant", ""));
+    private static final Integer QUARTER = Integer.getInteger("raft.mutant.quarter");
     private static final Path TABLE = Path.of("target", "mutants.md");
 
     /** Separates the violated rule in a message from the details of one case, which follow a colon. */
@@ -89,6 +90,7 @@ class MutantsTest {
     void every_deliberate_fault_is_noticed() throws Exception {
         List<Mutant> mutants = Mutants.all().stream()
                 .filter(mutant -> ONLY.matcher(mutant.name()).find())
+                .filter(mutant -> QUARTER == null || Math.floorMod(mutant.name().hashCode(), 4) == QUARTER)
                 .toList();
         List<Detection> catches = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(2);
