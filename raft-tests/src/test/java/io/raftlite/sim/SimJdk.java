@@ -58,7 +58,7 @@ public final class SimJdk {
 
     /** The JDK computes this with {@code BigDecimal}, and the links do so for each probe. */
     public static Duration multipliedBy(Duration time, long factor) {
-        return time.getSeconds() < 1_000 && factor < 1_000
+        return time.toSeconds() < 1_000 && factor < 1_000
                 ? Duration.ofNanos(time.toNanos() * factor)
                 : time.multipliedBy(factor);
     }

@@ -134,14 +134,14 @@ public final class Trash implements FileDisk.Reclaimer {
         logger.info("{} [DISK] keeps the data of {} for up to a day in {}", node, group, directory.resolve(name.file));
     }
 
-    private void track(Name name, Duration left) {
+    private synchronized void track(Name name, Duration left) {
         long size = FileTree.bytes(directory.resolve(name.file));
         copies.put(name.file, new Copy(name, size, machine.clock.nanoTime() + left.toNanos()));
         bytes += size;
         needsCheck = true;
     }
 
-    private void forget(Copy copy) {
+    private synchronized void forget(Copy copy) {
         copies.remove(copy.name.file);
         bytes -= copy.bytes;
     }
