@@ -60,6 +60,11 @@ final class GroupCopy {
         return state == State.KEPT;
     }
 
+    /** Returns whether its log is a second one that has lost an unrecorded founder. The first log keeps all its checks. */
+    boolean isOfExcusedLog() {
+        return group.laterLogsWithUnrecordedLoss.contains(logId);
+    }
+
     boolean runs() {
         return node != null && !node.isStopping();
     }

@@ -31,6 +31,9 @@ final class GroupHistory {
     /** The committed ids of its logs, the first log first. */
     final List<Long> logs = new ArrayList<>();
 
+    /** The logs after the first that have lost the disk of a founder before the others had recorded it. */
+    final List<Long> laterLogsWithUnrecordedLoss = new ArrayList<>();
+
     /** For each log, by its first number, how many numbers it had at its latest acknowledgement. */
     final Map<Long, Long> acknowledged = new HashMap<>();
 

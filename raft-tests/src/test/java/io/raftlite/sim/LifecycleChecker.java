@@ -220,6 +220,9 @@ final class LifecycleChecker {
             run.note(() -> copy + " is lost before a majority of the others has recorded it");
             run.count(LifecycleSituation.FOUNDER_WIPED_BEFORE_IT_WAS_RECORDED, true);
             group.hasUnrecordedLoss = true;
+            if (copy.logId != 0 && copy.logId != group.firstLog()) {
+                group.laterLogsWithUnrecordedLoss.add(copy.logId);
+            }
         }
         group.mayHaveSecondLog |= copy.isFounder && !(group.isRunTime && group.isFounded);
         copy.state = GroupCopy.State.WIPED;
@@ -324,8 +327,9 @@ final class LifecycleChecker {
         Application first = applications.putIfAbsent(number, own);
         GroupHistory group = submitted.get(number);
         if (first != null && !first.equals(own)) {
+            GroupCopy copy = host.copy(group.name);
             require(
-                    false,
+                    copy != null && copy.isOfExcusedLog(),
                     group,
                     "members of one log have different data",
                     group + " at " + host.id() + " has " + own + ", not " + first);
@@ -397,7 +401,11 @@ final class LifecycleChecker {
         require(!isOtherLog || group.mayHaveSecondLog, group, "two logs of one group acknowledge writes", copy);
         group.acknowledged.merge(result.first(), result.count(), Math::max);
         Long other = group.writes.put(List.of(result.first(), result.count()), result.hash());
-        require(other == null, group, "a group acknowledges two writes at one index", copy + " at " + index);
+        require(
+                other == null || copy.isOfExcusedLog(),
+                group,
+                "a group acknowledges two writes at one index",
+                copy + " at " + index);
         if (copy.logId == group.firstLog() && (group.firstNumber == 0 || group.firstNumber == result.first())) {
             group.firstNumber = result.first();
             group.acknowledgedIndex = Math.max(group.acknowledgedIndex, index);

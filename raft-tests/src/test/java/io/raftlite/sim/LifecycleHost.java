@@ -131,7 +131,7 @@ final class LifecycleHost implements SimMachine {
         return volume.wasShort()
                 || volume.hasFailed()
                 || wasCalledWiped
-                || copies.values().stream().anyMatch(copy -> copy.group.isExcused());
+                || copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog());
     }
 
     @Override
@@ -318,7 +318,13 @@ final class LifecycleHost implements SimMachine {
                     !wasCalledWiped
                             && copies.values().stream().anyMatch(copy -> copy.logId != 0 && copy.isSoleFounder()));
             wasCalledWiped = true;
-            program.calledWiped(receiver.incarnation());
+            // A majority that was founded again keeps running, also if an operator later leaves it one voter.
+            boolean hasOtherVoters = copies.values().stream()
+                    .anyMatch(copy -> copy.incarnation == receiver.incarnation()
+                            && copy.status.configuration().voters().size() > 1);
+            if (!hasOtherVoters) {
+                program.calledWiped(receiver.incarnation());
+            }
         }
     }
 
