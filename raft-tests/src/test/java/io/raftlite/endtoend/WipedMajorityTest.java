@@ -24,8 +24,7 @@ class WipedMajorityTest {
             for (RunningProcess node : empty) {
                 node.awaitLine(
                         "its reason",
-                        line -> line.contains("does not found a new cluster")
-                                && line.contains("stop the empty nodes first"));
+                        line -> line.contains("founds no cluster") && line.contains("recover the cluster"));
             }
             assertThat(cluster.submit("A", "SET new=1").statusCode()).isEqualTo(503);
             assertThat(loss.number("A", "lastLogIndex")).isZero();

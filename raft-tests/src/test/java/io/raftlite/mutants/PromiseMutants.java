@@ -28,7 +28,7 @@ final class PromiseMutants {
                         "a candidate counts its own vote before it is durable",
                         "Candidate.java",
                         "    void begin() {",
-                        "    void begin() {\n        isVoteDurable = true;\n        grantedBy(server.self());",
+                        "    void begin() {\n        isVoteDurable = true;\n        grantedBy(server.self(), server.config().incarnation());",
                         "durable term and vote"),
                 explored(
                         "an acknowledgement waits for term and vote only",
