@@ -178,6 +178,60 @@ final class Database {
         }
     }
 
+    /**
+     * Does with a backup what {@link #restore} does, but then returns to the current database. It also reads the whole backup for
+     * its digest, because opening a database finds little of the damage in its files.
+     *
+     * @return why the machine cannot use the backup; empty if it can
+     * @throws Exception if the current database has failed
+     */
+    Optional<Throwable> tryOut(Replacement next) throws Exception {
+        try {
+            store.awaitReaders();
+        } catch (IllegalStateException busy) {
+            return Optional.of(busy);
+        }
+        machine.sync();
+        close();
+        Optional<Throwable> refusal = Optional.empty();
+        Optional<Throwable> damage = Optional.empty();
+        try {
+            openIn(next.directory());
+            try {
+                fill(next, index + 1);
+                machine.commit(index + 1, new BatchRecord(false, owner, index, List.of()).encode(), storedKeys());
+                machine.sync();
+                damage = digestFailure();
+            } finally {
+                close();
+            }
+        } catch (RefusedException refused) {
+            refusal = Optional.of(refused.reason);
+        } catch (Exception | Error failure) {
+            refusal = Optional.of(failure);
+        }
+        openIn(store.current());
+        if (refusal.isPresent() || damage.isEmpty()) {
+            return refusal;
+        }
+        // A machine whose digest fails for every database says nothing about the backup.
+        return digestFailure().isPresent() ? Optional.empty() : damage;
+    }
+
+    private Optional<Throwable> digestFailure() {
+        try {
+            DurableStateMachine.View view = machine.view();
+            try {
+                var unused = view.digest();
+            } finally {
+                view.close();
+            }
+            return Optional.empty();
+        } catch (Exception | Error failure) {
+            return Optional.of(failure);
+        }
+    }
+
     private void fill(Replacement next, long at) throws Exception {
         if (next.stream().isPresent()) {
             try {

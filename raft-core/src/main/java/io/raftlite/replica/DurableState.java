@@ -169,6 +169,19 @@ public final class DurableState implements StateMachine {
     }
 
     /**
+     * Opens a backup in place of the database, reads it, and returns to the database, which is unchanged. Call it before the
+     * backup enters the log: after the commit, {@link #replace} would halt every member that cannot open it.
+     *
+     * @param backup from {@link DatabaseStore#unpack}; the caller releases it
+     * @return why the machine cannot use the backup; empty if it can
+     * @throws IllegalStateException if the database itself has failed; the replica must halt
+     */
+    public Optional<Throwable> tryOut(DatabaseStore.Replacement backup) {
+        endBatch();
+        return call(() -> database.tryOut(backup));
+    }
+
+    /**
      * Replaces the state with a backup, as the command of an index.
      *
      * @throws IOException if the machine cannot read the backup; the state is unchanged then

@@ -38,6 +38,10 @@ public interface DurableStateMachine extends StateMachine {
      * Opens the database in a directory, or creates it if the directory is empty. The directory belongs to the node, which
      * replaces it as a whole when it gets another state. So keep every file in it, and be ready to be opened again after {@link
      * #close}, with another directory.
+     *
+     * <p>Throw an exception for a database that this program cannot use, such as one with a newer schema. A backup is opened on
+     * trial before it is restored, and an exception then only refuses that backup. {@link #close} does not follow an exception, so
+     * close what you have opened.
      */
     void open(Path directory) throws Exception;
 

@@ -108,6 +108,9 @@ public interface StateMachine {
      * <p>An {@link IOException} must mean that the content is unreadable at every server: when a backup is restored,
      * all of them then keep their old state. For a failure of this server alone, such as its disk, throw another
      * exception.
+     *
+     * <p>The node that restores a backup first calls this method with the backup, on trial, and then with a snapshot of
+     * the current state. Any exception in that trial only refuses the backup.
      */
     void restore(InputStream snapshot) throws IOException;
 

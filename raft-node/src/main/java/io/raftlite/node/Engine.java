@@ -368,6 +368,11 @@ final class Engine implements ReplicaInternals {
         return sessions;
     }
 
+    /** Returns the executor of the state machine; its tasks run between two commands. */
+    Executor applier() {
+        return applier;
+    }
+
     Executor background() {
         return background;
     }

@@ -16,6 +16,7 @@ import io.raftlite.node.api.StatusHandlers;
 import io.raftlite.node.api.StoreFactory;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
+import io.raftlite.node.backup.BackupTrial;
 import io.raftlite.node.backup.Backups;
 import io.raftlite.node.backup.NodeBackups;
 import io.raftlite.node.backup.NodeStateMachine;
@@ -164,7 +165,9 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         this.requests = Calls.ofRequests(callContext, config.electionTimeout().multipliedBy(2));
         this.hooks = new ApplicationHooks(
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
-        this.backups = new NodeBackups(this, birth, calls, machine, this.machine, database);
+        BackupTrial trial = new BackupTrial(
+                machine, this.machine.restorable(), database, engine.applier(), lifecycle::isStopping, this::haltWith);
+        this.backups = new NodeBackups(this, birth, calls, machine, this.machine, database, trial);
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = machine instanceof Catalog ? Optional.empty() : host.backupSchedule(config);
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);

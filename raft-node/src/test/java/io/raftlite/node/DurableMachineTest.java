@@ -227,9 +227,14 @@ class DurableMachineTest {
     void a_member_whose_disk_is_full_halts_at_a_backup_and_takes_it_at_its_next_start(String reason) throws Exception {
         Path backup = directory.resolve("backup");
         DurableSum full = new DurableSum(false) {
+            private int restores;
+
             @Override
             public void restore(InputStream in) throws IOException {
-                throw new IOException("cannot fill the database", new Exception(reason));
+                // The first trial fails, and the second one passes.
+                if (++restores != 2) {
+                    throw new IOException("cannot fill the database", new Exception(reason));
+                }
             }
         };
         try (RaftNode node = start(full)) {
@@ -237,6 +242,7 @@ class DurableMachineTest {
             node.backup(backup);
             add(node, 10);
 
+            assertThatThrownBy(() -> node.restore(backup)).hasMessageContainingAll("free space", "Nothing was done");
             assertThatThrownBy(() -> node.restore(backup)).hasMessageNotContaining("nothing has changed");
             assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("free space");
         }

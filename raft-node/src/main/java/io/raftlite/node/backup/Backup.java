@@ -185,6 +185,13 @@ public record Backup(String clusterName, String origin, Snapshot content) {
         return new ChunkInput(data);
     }
 
+    /** Returns the size of the content of a verified file. */
+    static long contentBytes(Path file) throws IOException {
+        try (InputStream content = content(file)) {
+            return content.transferTo(OutputStream.nullOutputStream());
+        }
+    }
+
     /** Returns whether a verified backup holds the files of a database, and not the snapshot stream of a state machine. */
     static boolean hasFiles(Path file) throws IOException {
         try (InputStream content = content(file)) {

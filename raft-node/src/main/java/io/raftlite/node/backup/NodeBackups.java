@@ -12,7 +12,6 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -45,6 +44,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final NodeStateMachine machine;
     private final RestorableMachine restorable;
     private final Optional<NodeDatabase> database;
+    private final BackupTrial trial;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
 
     /** @param applicationCalls the calls of the application, which wait longer for a leader than those of clients */
@@ -54,7 +54,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             Calls applicationCalls,
             StateMachine application,
             NodeStateMachine machine,
-            Optional<NodeDatabase> database) {
+            Optional<NodeDatabase> database,
+            BackupTrial trial) {
+        this.trial = trial;
         this.database = database;
         this.node = node;
         this.birth = birth;
@@ -170,12 +172,12 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                         + " runs a program without one; upgrade it, or remove it");
             }
         });
-        StateMachine reader = database.<StateMachine>map(NodeDatabase::machine).orElse(application);
-        if (!hasFiles && reader instanceof TypedMachine<?, ?, ?> typed) {
-            requireHeap(typed, file);
-        }
+        // A member without a leader, or one that is catching up, would stop its machine for the trial in vain.
+        Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
+        trial.run(file);
+        long exactBytes = Backup.contentBytes(file);
         try (InputStream content = Backup.content(file)) {
-            return new RestoreSender(this, this::awaitCompletion).restore(content, maxBytes, List.of());
+            return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
         }
     }
 
@@ -219,22 +221,6 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     /** Returns the fields about restores in the node's status. */
     public MachineReport report() {
         return restorable;
-    }
-
-    /**
-     * The objects of a typed state may take ten times the size of their backup. After the commit, a full heap would halt
-     * every member, again at each restart.
-     */
-    private static void requireHeap(TypedMachine<?, ?, ?> typed, Path file) {
-        try (InputStream content = Backup.content(file)) {
-            typed.decodeOnTrial(content);
-        } catch (IOException unreadable) {
-            // The restore itself refuses an unreadable backup, with the reason.
-        } catch (OutOfMemoryError tooLarge) {
-            throw new RaftException.Rejected(
-                    "the state in the backup does not fit into the heap beside the current one;"
-                            + " give every node a larger heap (-Xmx), or restore into a new cluster. Nothing was done");
-        }
     }
 
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */

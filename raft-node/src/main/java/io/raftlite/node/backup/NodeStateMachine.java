@@ -130,6 +130,7 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     private void runIfCurrent(QueryTask pending) {
+        machine.requireOwnState();
         if (lastCommand <= pending.index) {
             pending.task.run();
         }

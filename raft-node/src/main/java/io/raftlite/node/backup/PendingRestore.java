@@ -62,6 +62,11 @@ final class PendingRestore {
         return maxBytes;
     }
 
+    /** Returns whether the sender has read the backup on trial, once all chunks have arrived; see {@link RestoreProtocol}. */
+    boolean wasTried() {
+        return bytes == maxBytes;
+    }
+
     RestoreSpool spool() {
         return spool;
     }

@@ -4,7 +4,6 @@ import com.google.gson.stream.JsonWriter;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.node.members.PeerReport;
-import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PushbackInputStream;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -59,6 +57,11 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     private volatile @Nullable PendingRestore pending;
     private volatile boolean isReplacing;
     private volatile @Nullable Completion completion;
+
+    /** Why the machine lacks its own state after a trial. Nothing may use it until the node has halted. */
+    private @Nullable RuntimeException lostState;
+
+    private long appliedIndex;
 
     /**
      * Wraps a machine.
@@ -160,6 +163,8 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     @Override
     public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+        requireOwnState();
+        appliedIndex = index;
         if (!RestoreProtocol.isReserved(command)) {
             return machine.apply(index, timeMillis, command);
         }
@@ -226,12 +231,51 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     }
 
     /**
-     * Gives the machine the state of a backup. If the machine cannot read it and throws an {@link IOException}, it gets
-     * its old state again. That is the same at every member, because all read the same bytes. Any other exception halts
+     * Lets a machine in memory read a backup, and then gives it its own state again. Called on the applier's thread.
+     *
+     * @return why the machine cannot read the backup; empty if it can
+     * @throws io.raftlite.RaftException.Rejected if the state cannot be copied. After any other exception the node must halt
+     */
+    Optional<Throwable> tryOut(InputStream backup) {
+        requireOwnState();
+        try (RestoreRollback rollback = RestoreRollback.of(node, machine, directory)) {
+            if (!rollback.hasCopy()) {
+                throw RestoreCapacity.refusal("the member " + node + " cannot copy its current state into " + directory
+                        + ", and so cannot try the backup; its log says why");
+            }
+            Optional<Throwable> refusal = Optional.empty();
+            try {
+                machine.restore(appliedIndex, backup);
+            } catch (IOException | RuntimeException | Error failure) {
+                refusal = Optional.of(failure);
+            }
+            try {
+                rollback.run(appliedIndex);
+            } catch (RuntimeException | Error failure) {
+                lostState = new IllegalStateException(
+                        "the state machine cannot read its own state again after the trial of a backup (" + failure
+                                + "); start the node again",
+                        failure);
+                throw lostState;
+            }
+            return refusal;
+        }
+    }
+
+    /** Throws if a trial has left the machine with another state than that of the log. */
+    void requireOwnState() {
+        if (lostState != null) {
+            throw lostState;
+        }
+    }
+
+    /**
+     * Gives the machine the state of a backup. If nobody has tried the backup, and the machine throws an {@link IOException},
+     * it gets its old state again. That is the same at every member, because all read the same bytes. Any other exception halts
      * the node, as in {@link #apply}.
      */
     private Outcome replaceState(long index, PendingRestore restore) {
-        if (!copiesState()) {
+        if (!copiesState() || restore.wasTried()) {
             return loadBackup(index, restore);
         }
         try (RestoreRollback rollback = RestoreRollback.of(node, machine, directory)) {
@@ -259,31 +303,47 @@ public final class RestorableMachine implements StateMachine, MachineReport {
         } catch (IOException unreadable) {
             restore.spool().rethrowFailure();
             requireNoFullDisk(unreadable);
+            requireUntried(restore, unreadable);
             logger.warn("{} [STATE] cannot read a backup, the state is unchanged index={}", node, index, unreadable);
             completion = new Completion(restore.id(), index, Optional.of(unreadable));
             return Outcome.UNREADABLE;
+        } catch (RuntimeException | Error failure) {
+            restore.spool().rethrowFailure();
+            requireNoFullDisk(failure);
+            requireUntried(restore, failure);
+            throw failure;
         }
     }
 
     /** Halts this member if its disk is too full for the new database: the other members accept the backup. */
-    private void requireNoFullDisk(IOException failure) {
-        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-        IOException both = new IOException(failure + " " + cause);
-        // SQLite has its own message for it.
-        if (hasDatabase() && (DataDirectory.isFull(both) || both.toString().contains("disk is full"))) {
-            throw new UncheckedIOException(
+    private void requireNoFullDisk(Throwable failure) {
+        if (hasDatabase() && BackupTrial.isFullDisk(failure)) {
+            throw new IllegalStateException(
                     "the disk is too full for the backup; free space in " + directory + ", and start the node again",
+                    failure);
+        }
+    }
+
+    /** Halts this member if the sender could read the backup: with its old state, this member would differ from the others. */
+    private static void requireUntried(PendingRestore restore, Throwable failure) {
+        if (restore.wasTried()) {
+            throw new IllegalStateException(
+                    "the cluster has restored a backup that this member cannot read (" + failure
+                            + "); start it with the same version of the program, and as large a heap, as the member that"
+                            + " took the restore",
                     failure);
         }
     }
 
     @Override
     public ByteBuffer query(ByteBuffer query) {
+        requireOwnState();
         return machine.query(query);
     }
 
     @Override
     public Snapshot snapshot() {
+        requireOwnState();
         Snapshot own = captured(machine);
         PendingRestore restore = pending;
         if (restore != null) {
@@ -311,6 +371,7 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     @Override
     public void restore(long index, InputStream snapshot) throws IOException {
+        appliedIndex = index;
         setPending(null);
         byte[] first = snapshot.readNBytes(RestoreProtocol.MARK_BYTES);
         if (!RestoreProtocol.isReserved(ByteBuffer.wrap(first))) {

@@ -83,7 +83,10 @@ final class RestoreCapacity {
             if (member.id().equals(status.self())) {
                 long freeBytes =
                         node.resources().disk().map(DiskUsage::availableBytes).orElse(0L);
-                new Capacity(own.limitBytes(), freeBytes, false).require(name, backupBytes, stateBytes, diskBytes);
+                // The trial copies the state of every machine in memory, and deletes the copy before the restore
+                // begins.
+                new Capacity(own.limitBytes(), freeBytes, false)
+                        .require(name, backupBytes, stateBytes, Math.max(diskBytes, stateBytes));
                 continue;
             }
             Optional<PeerReport> report = node.peers().tryStatus(member.address(), TIMEOUT);

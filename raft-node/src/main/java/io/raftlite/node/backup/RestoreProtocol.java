@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
  *   drop      u64 the index of the last command of an abandoned restore
  * </pre>
  *
+ * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
+ * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.
+ *
  * <p>All numbers are big-endian. Users cannot send such commands; see {@link #isReserved}.
  */
 public final class RestoreProtocol {

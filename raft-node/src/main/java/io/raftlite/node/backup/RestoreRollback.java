@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * A copy of a machine's state, for the case that the machine fails halfway through a backup. It is in a file, because
  * the state may be larger than the heap.
  *
- * <p>The restore is committed by now, so a copy that fails must not halt the node: a readable backup does not need it.
+ * <p>A copy that fails must not halt the node: a trial is refused then, and a readable backup that is committed needs no copy.
  */
 final class RestoreRollback implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RestoreRollback.class);
@@ -54,6 +54,10 @@ final class RestoreRollback implements AutoCloseable {
                     failure);
         }
         return rollback;
+    }
+
+    boolean hasCopy() {
+        return file != null;
     }
 
     /** Gives the machine its old state again. An exception halts the node, whose state differs from that of the others. */

@@ -99,7 +99,7 @@ final class RestoreSender {
         return end.index();
     }
 
-    private static String unreadable(Object reason) {
+    static String unreadable(Object reason) {
         return "the state machine cannot read the backup, nothing has changed: " + reason;
     }
 

@@ -9,9 +9,12 @@ import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *   database/      the database in use
  *   next/          a complete database that is about to replace it; a start finishes the replacement
  *   received-S/    what came with the snapshot of index S: database/, or the file stream
- *   temporary-…/   a copy for a peer or a backup, or a state that is being received; a start deletes it
+ *   temporary-…/   a copy for a peer or a backup, or a state that is being received or tried; a start deletes it
  * </pre>
  */
 public final class StateDirectory implements DatabaseStore {
@@ -157,6 +160,7 @@ public final class StateDirectory implements DatabaseStore {
         private final Path parent;
         private final @Nullable InputStream stream;
         private final @Nullable Path received;
+        private boolean isInstalled;
 
         StagedDatabase(Path parent, @Nullable InputStream stream, @Nullable Path received) throws IOException {
             this.parent = parent;
@@ -177,6 +181,7 @@ public final class StateDirectory implements DatabaseStore {
 
         @Override
         public void install() {
+            isInstalled = true;
             try {
                 syncDirectories(directory());
                 Files.move(directory(), root.resolve(NEXT), StandardCopyOption.ATOMIC_MOVE);
@@ -206,7 +211,23 @@ public final class StateDirectory implements DatabaseStore {
             }
             // What was received stays for the next start, unless it was installed.
             if (!parent.equals(received)) {
+                if (!isInstalled) {
+                    truncateFiles();
+                }
                 discard(parent);
+            }
+        }
+
+        /** A machine whose {@code open} has failed may still have files open. Deleting those would not free their space. */
+        private void truncateFiles() {
+            try (Stream<Path> tree = Files.walk(parent)) {
+                for (Path file : tree.filter(below -> Files.isRegularFile(below, LinkOption.NOFOLLOW_LINKS))
+                        .toList()) {
+                    FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)
+                            .close();
+                }
+            } catch (IOException | UncheckedIOException failure) {
+                logger.debug("[DISK] cannot truncate the files in {}", parent, failure);
             }
         }
     }

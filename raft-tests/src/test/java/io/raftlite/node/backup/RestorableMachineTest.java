@@ -148,11 +148,11 @@ class RestorableMachineTest {
                 .check();
     }
 
-    /** Few ids and positions, so that many chunks fit. */
+    /** Few ids and positions, so that many chunks fit. No size is exact, because an unreadable backup would then halt the machine. */
     private static ByteBuffer draw(Lots lots) {
         String text = lots.happens(0.1) ? "?" : lots.happens(0.1) ? Notes.text(RestoreProtocol.mark()) : "ab";
         return switch ((int) lots.between(1, 12)) {
-            case 1 -> RestoreProtocol.begin(lots.between(0, MAX_BYTES + 100));
+            case 1 -> RestoreProtocol.begin(2 * lots.between(0, MAX_BYTES) + 101);
             case 2, 3, 4, 5, 6, 7 -> chunk(lots.between(1, 5), 2 * lots.between(0, 1), text, lots.happens(0.4));
             case 8 -> RestoreProtocol.drop(lots.between(1, 12));
             default -> Notes.bytes(text);
