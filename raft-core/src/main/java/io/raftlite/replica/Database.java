@@ -167,6 +167,8 @@ final class Database {
         } catch (IOException unreadable) {
             throw new RefusedException(unreadable);
         }
+        // A refusal opens this database again, and close may drop what was not synced.
+        machine.sync();
         try {
             var unused = replaceBy(next, () -> {
                 fill(next, at);
@@ -218,7 +220,8 @@ final class Database {
         return digestFailure().isPresent() ? Optional.empty() : damage;
     }
 
-    private Optional<Throwable> digestFailure() {
+    /** Reads the whole database, and returns why that has failed. */
+    Optional<Throwable> digestFailure() {
         try {
             DurableStateMachine.View view = machine.view();
             try {

@@ -169,6 +169,32 @@ public final class DurableState implements StateMachine {
     }
 
     /**
+     * Builds the first database of a new log from a backup, in place of {@link #open}, and closes it again.
+     *
+     * @param index the index before the first entry of the log
+     * @return the content of the snapshot of that index
+     * @throws IllegalStateException if the machine cannot use the backup
+     */
+    public Snapshot begin(long incarnation, long index, InputStream backup) {
+        return call(() -> {
+            try {
+                var unused = database.open(incarnation, 0);
+                boolean hasDigest = database.digestFailure().isEmpty();
+                database.migrate(index, backup);
+                Optional<Throwable> damage = hasDigest ? database.digestFailure() : Optional.empty();
+                if (damage.isPresent()) {
+                    throw new IllegalStateException("the database cannot be read: " + damage.get(), damage.get());
+                }
+                return new Applier(this, Optional.of(this))
+                        .capture(new RecentKeys())
+                        .content();
+            } finally {
+                database.close();
+            }
+        });
+    }
+
+    /**
      * Opens a backup in place of the database, reads it, and returns to the database, which is unchanged. Call it before the
      * backup enters the log: after the commit, {@link #replace} would halt every member that cannot open it.
      *

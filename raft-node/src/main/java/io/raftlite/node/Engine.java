@@ -142,6 +142,9 @@ final class Engine implements ReplicaInternals {
         this.transport = host.transport(config, identity);
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
+        if (config.tuning().restore().isPresent()) {
+            transport.startedFromBackup(config.clusterId());
+        }
         this.puller = new Lazy<>(
                 () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
         this.applier = database.map(NodeDatabase::applier).orElseGet(() -> new SerialExecutor(host.workers()));

@@ -235,12 +235,13 @@ final class NodeBootstrap {
     static DataDirectory open(
             NodeHost host,
             NodeConfig config,
-            Birth birth,
+            Birth expected,
             StateMachine machine,
             Optional<NodeDatabase> database,
             Optional<CatalogIdentity> given)
             throws NodeException {
         try {
+            Birth birth = BackupBootstrap.prepare(host, config, expected, machine, database);
             DataDirectory directory = host.open(config, birth);
             long firstIndex = given.map(CatalogIdentity::firstIndex)
                     .orElse(config.tuning().firstIndex());
@@ -394,7 +395,7 @@ final class NodeBootstrap {
                     requireKnown(config, peers, birth, data.state().orElseThrow());
                 }
             }
-            return cluster;
+            return BackupBootstrap.check(config).orElse(cluster);
         } catch (IOException refused) {
             throw NodeException.of(refused);
         }

@@ -78,6 +78,7 @@ public record NodeConfig(
             Duration checkData,
             Optional<BackupSchedule.Settings> backups,
             long firstIndex,
+            Optional<Path> restore,
             boolean hidesCommands) {
         Tuning {
             hosts = List.copyOf(hosts);
@@ -204,6 +205,7 @@ public record NodeConfig(
         private Duration checkData = Duration.ZERO;
         private Optional<BackupSchedule.Settings> backups = Optional.empty();
         private long firstIndex = 1;
+        private Optional<Path> restore = Optional.empty();
         private Optional<Boolean> hidesCommands = Optional.empty();
 
         private Builder(String cluster, String id, Map<String, URI> members, Optional<URI> join) {
@@ -405,6 +407,17 @@ public record NodeConfig(
         }
 
         /**
+         * Starts a new cluster with the state in a backup, of any cluster. Give all founding members the same file; members with
+         * different files refuse each other. The indexes, the terms and the time of the log continue above those of the backup.
+         * Needs a data directory, and is not for {@link RaftGroups}. After the first start, and with {@link NodeConfig#joining}, it
+         * has no effect, and the file is not read.
+         */
+        public Builder restore(Path backup) {
+            this.restore = Optional.of(requireNonNull(backup, "restore"));
+            return this;
+        }
+
+        /**
          * Sets whether the log has the size of commands instead of their text. That is the default with {@link #tokens},
          * because who reads the log need not have one.
          */
@@ -426,6 +439,7 @@ public record NodeConfig(
          */
         public NodeConfig build() {
             require(tls.isPresent() || !asksForTls, "a member has an https:// address, so every node needs tls");
+            require(restore.isEmpty() || !inMemory, "restore needs a data directory, which a node in memory lacks");
             require(firstIndex == 1 || !inMemory, "firstIndex needs a data directory, which a node in memory lacks");
             // While a cluster changes to TLS, members must be reachable by plain requests.
             boolean isEncrypted = TlsConfig.isTlsOnly(tls);
@@ -463,6 +477,7 @@ public record NodeConfig(
                             checkData,
                             backups,
                             firstIndex,
+                            restore,
                             hidesCommands.orElse(tokens.isPresent())));
         }
 

@@ -16,6 +16,7 @@ public final class NodeException extends Exception {
             "--join", "joining(...)",
             "--peers", "members",
             "--port", "port",
+            "--restore", "restore(...)",
             "--tokens", "tokens(...)");
 
     private final String withFlags;

@@ -52,6 +52,11 @@ public final class RaftGroups implements AutoCloseable {
 
         private Builder(NodeConfig config) {
             this.config = requireNonNull(config, "config");
+            if (config.tuning().restore().isPresent()) {
+                throw new IllegalArgumentException(
+                        "a backup has one group, so a node with groups cannot start from one;"
+                                + " start the nodes without it, and then run: raft-client restore DIR");
+            }
         }
 
         /**

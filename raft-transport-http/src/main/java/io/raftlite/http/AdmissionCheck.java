@@ -124,7 +124,10 @@ final class AdmissionCheck {
             return Optional.of(Refusal.misdirected(envelope.to(), identity.self()));
         }
         if (!envelope.cluster().equals(identity.cluster())) {
-            return Optional.of(Refusal.foreignCluster(envelope.cluster(), identity.cluster()));
+            return Optional.of(
+                    self.isWithoutBackup(envelope.cluster())
+                            ? Refusal.noBackup(envelope.from(), identity.self())
+                            : Refusal.foreignCluster(envelope.cluster(), identity.cluster()));
         }
         if (envelope.from().equals(identity.self())) {
             return Optional.of(Refusal.sameId(identity.self()));

@@ -113,7 +113,7 @@ final class BootstrapGuard implements Consumer<Message> {
                     "{} [MEMBER] has an empty log, and does not found a new cluster, because {} has committed data; if a"
                             + " majority has lost its data, stop the empty nodes first, or they found one as soon as the"
                             + " others stop; then run 'raft-node recover' on the members that have the data; to give it"
-                            + " up, start these on empty directories too",
+                            + " up, start these on empty directories too; if they began with --restore, give this node the same",
                     self,
                     withData);
         }

@@ -202,6 +202,15 @@ public final class HttpTransport implements Transport, AutoCloseable {
     }
 
     /**
+     * Says that this node has started from a backup. Founders that lack it then found no empty cluster while they reach this node.
+     *
+     * @param clusterWithoutBackup the id of the cluster of such founders
+     */
+    public void startedFromBackup(String clusterWithoutBackup) {
+        self.clusterWithoutBackup(clusterWithoutBackup);
+    }
+
+    /**
      * Limits the log lines about peers, which a thousand groups would each write when a node fails.
      *
      * @param limit counts a line, and returns whether it may be logged; must not block

@@ -20,6 +20,7 @@ final class LocalHandshake {
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
     private volatile long logId;
+    private volatile Optional<String> clusterWithoutBackup = Optional.empty();
     private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
     private final AtomicLong version = new AtomicLong();
 
@@ -30,6 +31,15 @@ final class LocalHandshake {
 
     Identity identity() {
         return identity;
+    }
+
+    void clusterWithoutBackup(String cluster) {
+        clusterWithoutBackup = Optional.of(cluster);
+    }
+
+    /** Returns whether a cluster differs from this node's only in that it has not started from a backup. */
+    boolean isWithoutBackup(String cluster) {
+        return clusterWithoutBackup.filter(cluster::equals).isPresent();
     }
 
     void setAddress(URI url) {

@@ -24,8 +24,16 @@ record Refusal(int status, String code, String title, String detail, String hint
     private static final int MAX_SENTENCE_LENGTH = 600;
     static final String WIPED = "wiped";
     private static final String OTHER_LOG = "other-log";
+    private static final String NO_BACKUP = "no-backup";
     private static final Set<String> WRONG_NODE_CODES = Set.of(
-            "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, "not-a-node", EncryptedOnly.CODE);
+            "misdirected",
+            "foreign-cluster",
+            "duplicate-id",
+            WIPED,
+            OTHER_LOG,
+            NO_BACKUP,
+            "not-a-node",
+            EncryptedOnly.CODE);
 
     private static final Set<String> CHANNEL_CODES =
             Set.of("copied", "duplicate-name", "not-that-member", "node-stopping", "malformed", "unsupported-version");
@@ -111,7 +119,7 @@ record Refusal(int status, String code, String title, String detail, String hint
 
     /** Returns whether the node that refuses knows other incarnations or another log, which shows that it has committed data. */
     boolean isForOtherData() {
-        return code.equals(WIPED) || code.equals(OTHER_LOG);
+        return code.equals(WIPED) || code.equals(OTHER_LOG) || code.equals(NO_BACKUP);
     }
 
     /** Refuses a process that runs on a copy of the data of the member at {@code other}. */
@@ -184,8 +192,18 @@ record Refusal(int status, String code, String title, String detail, String hint
                 "foreign-cluster",
                 "Message of another cluster",
                 "the message is of cluster " + Quote.of(theirs) + ", this node is of cluster " + Quote.of(ours),
-                "start all nodes of one cluster with the same --cluster name, the same --first-index if there is one, and"
+                "start all nodes of one cluster with the same --cluster name, the same --first-index and --restore, if any, and"
                         + " the same members in --peers, all as URLs or all as ID=URL");
+    }
+
+    static Refusal noBackup(NodeId sender, NodeId self) {
+        return new Refusal(
+                421,
+                NO_BACKUP,
+                "Founder lacks the backup",
+                Quote.of(self.value()) + " was started from a backup, and " + Quote.of(sender.value()) + " without one",
+                "start every founder with the same --restore and an empty --data; if the cluster has a leader, remove"
+                        + " the member, and start it with --join and an empty --data");
     }
 
     static Refusal misdirected(NodeId called, NodeId self) {

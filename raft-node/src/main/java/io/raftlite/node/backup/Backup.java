@@ -70,7 +70,7 @@ public record Backup(String clusterName, String origin, Snapshot content) {
             return number("index");
         }
 
-        private long number(String field) {
+        long number(String field) {
             Matcher value = Pattern.compile(" " + field + "=(\\S+)").matcher(origin);
             try {
                 return value.find() ? Long.parseLong(value.group(1)) : 0;

@@ -1,5 +1,6 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -17,6 +18,13 @@ public interface SelfRestoringMachine {
      * @throws IOException if the content cannot be read; nothing has changed then
      */
     long restore(Path file) throws IOException;
+
+    /**
+     * Returns the content of the snapshot with which a new log begins that starts from a verified file.
+     *
+     * @throws IOException if the machine cannot read or hold it
+     */
+    Snapshot initialState(Path file) throws IOException;
 
     /**
      * Replaces the state with the content that {@link NodeBackups#send} has delivered, on the thread of {@code apply}.

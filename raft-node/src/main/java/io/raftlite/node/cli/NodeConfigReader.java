@@ -112,6 +112,9 @@ final class NodeConfigReader {
                 .drain(DurationParser.parse("--drain", settings.get(Setting.DRAIN)))
                 .checkData(DurationParser.parse("--check-data", settings.get(Setting.CHECK_DATA)))
                 .firstIndex(firstIndex());
+        if (settings.isSet(Setting.RESTORE)) {
+            node.restore(path(Setting.RESTORE));
+        }
         backups(node);
         try {
             return node.build();
@@ -156,6 +159,7 @@ final class NodeConfigReader {
                 .replace("electionTimeout", Setting.ELECTION_TIMEOUT.flag())
                 .replace("drain", Setting.DRAIN.flag())
                 .replace("firstIndex", Setting.FIRST_INDEX.flag())
+                .replace("restore needs", Setting.RESTORE.flag() + " needs")
                 .replace("tokens need", Setting.TOKENS.flag() + " needs");
     }
 

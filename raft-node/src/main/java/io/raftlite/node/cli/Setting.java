@@ -25,6 +25,10 @@ public enum Setting {
             "1",
             "the first index and term of a new cluster, so that its fencing tokens exceed older ones; the same at every"
                     + " founding node"),
+    RESTORE(
+            "restore",
+            "",
+            "a backup with which a new cluster starts; the same file at every founding node, and unused once it has data"),
     HEARTBEAT("heartbeat", "100ms", "how often a leader sends heartbeats"),
     ELECTION_TIMEOUT("election-timeout", "500ms", "the minimum time without a leader before an election"),
     JOIN("join", "", "to add this node to a running cluster: the address of any of its nodes; replaces --peers"),

@@ -30,14 +30,18 @@ final class StoreFormat {
      * @param leased the number of the other keys
      */
     static void write(CopyOnWriteTree<String, Value> values, long leased, DataOutputStream out) throws IOException {
-        out.writeInt(MAGIC);
-        out.writeByte(FORMAT);
-        out.writeLong(values.size() - leased);
+        writeHeader(values.size() - leased, out);
         for (Item<String, Value> item : values) {
             if (item.value().lease() == 0) {
                 writeItem(item, out);
             }
         }
+    }
+
+    static void writeHeader(long keys, DataOutputStream out) throws IOException {
+        out.writeInt(MAGIC);
+        out.writeByte(FORMAT);
+        out.writeLong(keys);
     }
 
     static void writeItem(Item<String, Value> item, DataOutputStream out) throws IOException {

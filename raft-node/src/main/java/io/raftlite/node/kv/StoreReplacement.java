@@ -1,10 +1,13 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -68,6 +71,20 @@ public final class StoreReplacement {
      */
     public static Size measure(InputStream backup) throws IOException {
         return measure(new DataInputStream(backup), new Keyspace(ChangeListener.NONE));
+    }
+
+    /** Writes the snapshot of a store with the keys of a backup. As in every restore, its leases and their keys are left out. */
+    public static void writeSnapshot(InputStream backup, OutputStream out) throws IOException {
+        DataInputStream in = new DataInputStream(backup);
+        DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out));
+        long count = StoreFormat.readHeader(in);
+        StoreFormat.writeHeader(count, data);
+        for (long i = 0; i < count; i++) {
+            StoreFormat.writeItem(StoreFormat.readItem(in), data);
+        }
+        data.writeLong(Load.State.none().id());
+        StoreFormat.writeHeader(0, data);
+        data.flush();
     }
 
     /** Returns the size after the replacement, where keys of a lease stay unless the backup has them. */

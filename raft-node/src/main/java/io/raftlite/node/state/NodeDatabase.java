@@ -96,6 +96,12 @@ public final class NodeDatabase {
         }
     }
 
+    /** See {@link DurableState#begin}; {@link #open} follows. */
+    public Snapshot begin(long incarnation, long index, InputStream backup) throws IOException {
+        directory.recover();
+        return state.begin(incarnation, index, backup);
+    }
+
     /** Returns the state machine for the replica. */
     public DurableState state() {
         return state;

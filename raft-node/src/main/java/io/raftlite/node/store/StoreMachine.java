@@ -194,6 +194,11 @@ final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMa
         }
     }
 
+    @Override
+    public Snapshot initialState(Path file) throws IOException {
+        return StoreRestore.initialState(file, capacity);
+    }
+
     /** Restores a backup. Its keys get new versions from this log, and leased keys stay. */
     @Override
     public long restore(Path file) throws IOException {

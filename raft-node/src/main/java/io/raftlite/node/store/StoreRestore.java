@@ -8,6 +8,7 @@ import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -67,6 +68,20 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
             }
             throw failure.getCause() instanceof StoreReplacement.TooLargeException tooLarge ? tooLarge : failure;
         }
+    }
+
+    /** Returns the first state of a store that starts from a verified file. */
+    static Snapshot initialState(Path file, StoreCapacity capacity) throws IOException {
+        try (InputStream content = Backup.content(file)) {
+            require(StoreReplacement.measure(content), capacity, capacity.ownLimitBytes());
+        } catch (UncheckedIOException refused) {
+            throw refused.getCause();
+        }
+        return out -> {
+            try (InputStream content = Backup.content(file)) {
+                StoreReplacement.writeSnapshot(content, out);
+            }
+        };
     }
 
     private static void check(String name, PeerReport report, StoreReplacement.Size size, StoreCapacity capacity) {

@@ -1,0 +1,144 @@
+package io.raftlite.node;
+
+import io.raftlite.EntryId;
+import io.raftlite.SnapshotMeta;
+import io.raftlite.node.backup.InitialBackup;
+import io.raftlite.node.state.NodeDatabase;
+import io.raftlite.node.state.StateDirectory;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.ClusterId;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the data of a founder from a backup. The id of the cluster depends on the backup, so founders with different files, or
+ * with none, never share a log. The directory is marked until its log has begun; a start that finds the mark begins again.
+ */
+final class BackupBootstrap {
+
+    private static final Logger logger = LoggerFactory.getLogger(BackupBootstrap.class);
+
+    private BackupBootstrap() {}
+
+    /** Leaves a directory that the node can open, and returns its identity. */
+    static Birth prepare(
+            NodeHost host, NodeConfig config, Birth birth, StateMachine machine, Optional<NodeDatabase> database)
+            throws NodeException, IOException {
+        Path data = config.data();
+        Optional<Path> file = file(config);
+        boolean isMarked = DataDirectory.isRestoring(data);
+        if (file.isEmpty() && !isMarked) {
+            return birth;
+        }
+        if (DataDirectory.birth(data).isPresent() && isComplete(host, config, birth, isMarked)) {
+            return birth;
+        }
+        InitialBackup backup = read(file.orElseThrow(() -> new NodeException("the start of " + data
+                + " from a backup has not completed; start the node with --restore again, or empty that directory")));
+        if (!isMarked) {
+            if (Files.exists(data.resolve(StateDirectory.NAME))) {
+                throw new NodeException("--restore: " + data + " has a database; give --data an empty directory");
+            }
+            DataDirectory.markRestoring(data);
+        }
+        Birth restored = new Birth(
+                config.clusterName(), clusterId(config, backup), config.self(), config.initialConfiguration());
+        try (DataDirectory directory = host.open(config, restored)) {
+            if (directory.isUnused()) {
+                begin(config, directory, backup, machine, database);
+            }
+            DataDirectory.unmarkRestoring(data);
+        }
+        return restored;
+    }
+
+    private static Optional<Path> file(NodeConfig config) {
+        return config.tuning().restore().filter(unused -> config.join().isEmpty());
+    }
+
+    /** Returns whether a directory with an identity has its data. Otherwise removes what an interrupted start has left. */
+    private static boolean isComplete(NodeHost host, NodeConfig config, Birth birth, boolean isMarked)
+            throws NodeException, IOException {
+        Path data = config.data();
+        try (DataDirectory directory = host.open(config, birth)) {
+            if (isMarked && directory.isUnused()) {
+                StateDirectory.discard(data.resolve(StateDirectory.NAME));
+                directory.reset();
+                return false;
+            }
+            if (directory.log().recovered().lastIndex() == 0) {
+                throw new NodeException("--restore: " + data + " was created without a backup, and has no entries;"
+                        + " give --data an empty directory");
+            }
+            if (isMarked) {
+                DataDirectory.unmarkRestoring(data);
+            } else if (birth.cluster().equals(config.clusterId())) {
+                logger.warn(
+                        "{} [STATE] restores nothing: {} has data that began without a backup", config.name(), data);
+            }
+            return true;
+        }
+    }
+
+    private static InitialBackup read(Path file) throws NodeException {
+        try {
+            return InitialBackup.read(file);
+        } catch (IOException unreadable) {
+            throw new NodeException(
+                    "--restore: cannot use " + file + ": " + unreadable.getMessage()
+                            + "; name an intact backup, or, if the cluster still runs, use --join",
+                    unreadable);
+        }
+    }
+
+    private static String clusterId(NodeConfig config, InitialBackup backup) {
+        return ClusterId.of(config.clusterId() + "\n" + backup.fingerprint());
+    }
+
+    /** Verifies the backup with which a new directory would start, if any, and returns the id of that cluster. */
+    static Optional<String> check(NodeConfig config) throws NodeException, IOException {
+        Optional<Path> file = file(config);
+        boolean isNew = DataDirectory.birth(config.data()).isEmpty() || DataDirectory.isRestoring(config.data());
+        return file.isPresent() && isNew ? Optional.of(clusterId(config, read(file.get()))) : Optional.empty();
+    }
+
+    private static void begin(
+            NodeConfig config,
+            DataDirectory directory,
+            InitialBackup backup,
+            StateMachine machine,
+            Optional<NodeDatabase> database)
+            throws NodeException, IOException {
+        long index = Math.max(backup.baseIndex(), config.tuning().firstIndex() - 1);
+        logger.warn(
+                "{} [STATE] starts from a backup, and lacks all later writes file={} origin={} firstIndex={}",
+                config.name(),
+                backup.file(),
+                backup.header().origin(),
+                index + 1);
+        Snapshot state;
+        try {
+            state = backup.load(machine, database, directory.incarnation(), index);
+        } catch (IOException | RuntimeException | Error failure) {
+            StateDirectory.discard(config.data().resolve(StateDirectory.NAME));
+            throw new NodeException(
+                    "--restore: the state machine cannot read " + backup.file() + ": " + failure
+                            + "; fix that, or name another backup, and start again",
+                    failure);
+        }
+        EntryId last = new EntryId(index, index);
+        directory
+                .log()
+                .begin(
+                        new SnapshotMeta(
+                                last, backup.timeMillis(), 0, directory.birth().initial()),
+                        state);
+    }
+}

@@ -1,0 +1,125 @@
+package io.raftlite.node.backup;
+
+import io.raftlite.EntryId;
+import io.raftlite.node.state.NodeDatabase;
+import io.raftlite.node.storage.ClusterId;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * A verified backup that becomes the first snapshot of a new log.
+ *
+ * @param fingerprint differs between two backups. Raft takes two snapshots with one index and term for equal, so the id of the
+ *     cluster must depend on it
+ */
+public record InitialBackup(Path file, Backup.Header header, String fingerprint) {
+
+    /**
+     * How far above the backup's index the log begins. The old cluster has issued indexes and terms after the backup, as fencing
+     * tokens too, and a backup of release 1.0 has no index. This is four months of 100,000 commands a second.
+     */
+    public static final long INDEX_GAP = 1_000_000_000_000L;
+
+    /** @throws IOException saying why, if the file is not a whole backup */
+    public static InitialBackup read(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException("there is no such file");
+        }
+        Backup.Header header = Backup.verify(file);
+        if (header.index() < 0 || header.index() > EntryId.MAX / 2) {
+            throw new IOException("no log can begin above its index " + header.index());
+        }
+        long sizeBytes = Files.size(file);
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(sizeBytes - Integer.BYTES);
+            String checksum = Arrays.toString(in.readAllBytes());
+            return new InitialBackup(file, header, ClusterId.of(header.origin() + "\n" + sizeBytes + checksum));
+        }
+    }
+
+    /** Returns the index before the first entry of the log. */
+    public long baseIndex() {
+        return header.index() + INDEX_GAP;
+    }
+
+    /** Returns the log time at which the log begins. */
+    public long timeMillis() {
+        return header.number("logTime");
+    }
+
+    /**
+     * Lets a new machine read the backup, and returns the content of the first snapshot. Whatever the machine throws means that it
+     * cannot use the backup.
+     */
+    public Snapshot load(StateMachine machine, Optional<NodeDatabase> database, long incarnation, long index)
+            throws IOException {
+        if (database.isPresent()) {
+            try (InputStream content = Backup.content(file)) {
+                return database.get().begin(incarnation, index, content);
+            }
+        }
+        if (Backup.hasFiles(file)) {
+            throw new IOException("it has the files of a database, and this state machine has none");
+        }
+        if (machine instanceof SelfRestoringMachine own) {
+            return Replica.initial(new FixedState(own.initialState(file)));
+        }
+        tryOut(machine, index);
+        return Replica.initial(new FixedState(out -> {
+            try (InputStream content = Backup.content(file)) {
+                MarkEscapingStream escaped = new MarkEscapingStream(out);
+                content.transferTo(escaped);
+                escaped.endBlock();
+            }
+        }));
+    }
+
+    /** Empties the machine afterwards: the replica reads the state again, and the heap may not hold it twice. */
+    private void tryOut(StateMachine machine, long index) throws IOException {
+        Optional<byte[]> empty = initialState(machine);
+        try (InputStream content = Backup.content(file)) {
+            machine.restore(index, content);
+        }
+        if (empty.isPresent()) {
+            machine.restore(0, new ByteArrayInputStream(empty.get()));
+        }
+    }
+
+    private static Optional<byte[]> initialState(StateMachine machine) {
+        try {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            Snapshot state = RestorableMachine.captured(machine);
+            try {
+                state.writeTo(bytes);
+            } finally {
+                state.release();
+            }
+            return Optional.of(bytes.toByteArray());
+        } catch (IOException | RuntimeException noStateYet) {
+            return Optional.empty();
+        }
+    }
+
+    /** Stands in for the machine, so that all founders write the same bytes. */
+    private record FixedState(Snapshot snapshot) implements StateMachine {
+        @Override
+        public ByteBuffer query(ByteBuffer query) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void restore(InputStream content) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.raftlite.node;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.node.backup.Backup;
+import io.raftlite.node.kv.Listing;
+import io.raftlite.node.kv.Query;
+import io.raftlite.node.store.OneNode;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.StateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class StartFromBackupTest {
+
+    private final URI a = URI.create("http://localhost:" + OneNode.freePort());
+    private final URI b = URI.create("http://localhost:" + OneNode.freePort());
+
+    @TempDir
+    Path directory;
+
+    static Stream<Supplier<StateMachine>> machines() {
+        return Stream.of(Sum::new, () -> new DurableSum(true), () -> new DurableSum(false));
+    }
+
+    private NodeConfig.Builder alone(String data) {
+        return NodeConfig.builder("sum", "A", Map.of("A", a)).data(directory.resolve(data));
+    }
+
+    private NodeConfig.Builder founder(String id) {
+        return NodeConfig.builder("sum", id, Map.of("A", a, "B", b)).data(directory.resolve(id));
+    }
+
+    private static long add(RaftNode node, long number) throws Exception {
+        return node.submit(Sum.number(number)).get(1, MINUTES).result().getLong(0);
+    }
+
+    private Path backup(String name, byte[] content) throws IOException {
+        try (OutputStream out = Files.newOutputStream(directory.resolve(name))) {
+            new Backup("old", "id logTime=5000000 index=7", to -> to.write(content)).writeTo(out);
+        }
+        return directory.resolve(name);
+    }
+
+    @ParameterizedTest
+    @MethodSource("machines")
+    void a_cluster_starts_from_a_backup_once_and_passes_it_to_a_new_member(Supplier<StateMachine> machine)
+            throws Exception {
+        Path file = directory.resolve("backup");
+        long laterIndex;
+        try (RaftNode old = RaftNode.start(alone("old").build(), machine.get())) {
+            add(old, 10);
+            old.backup(file);
+            laterIndex = old.submit(Sum.number(100)).get(1, MINUTES).index();
+        }
+        NodeConfig config = alone("new").restore(file).build();
+        try (RaftNode node = RaftNode.start(config, machine.get())) {
+            Applied first = node.submit(Sum.number(1)).get(1, MINUTES);
+            assertThat(first.result().getLong(0)).isEqualTo(11);
+            assertThat(first.index()).isGreaterThan(laterIndex);
+        }
+        Files.delete(file);
+
+        NodeConfig joining =
+                NodeConfig.joining("B", b, a).data(directory.resolve("B")).build();
+        try (RaftNode node = RaftNode.start(config, machine.get());
+                RaftNode joined = RaftNode.start(joining, machine.get())) {
+            joined.await(status -> status.configuration().isVoter(status.self()), Duration.ofMinutes(1))
+                    .get();
+            assertThat(add(node, 1)).isEqualTo(12);
+            assertThat(joined.read(Sum.number(0)).get(1, MINUTES).result().getLong(0))
+                    .isEqualTo(12);
+        }
+    }
+
+    @Test
+    void a_store_starts_with_the_keys_of_a_backup() throws Exception {
+        Path file = directory.resolve("backup");
+        try (RaftNode old = RaftNode.start(alone("old").build())) {
+            old.submit(StandardCharsets.UTF_8.encode("SET x=1")).get(1, MINUTES);
+            old.backup(file);
+        }
+
+        try (RaftNode node = RaftNode.start(alone("new").restore(file).build())) {
+            Applied keys = node.read(Query.list("", "", 10)).get(1, MINUTES);
+            assertThat(Listing.decode(keys.result()).items())
+                    .extracting(Listing.Item::key)
+                    .containsExactly("x");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("machines")
+    void a_start_that_has_failed_never_gives_an_empty_cluster_and_begins_again(Supplier<StateMachine> machine)
+            throws Exception {
+        NodeConfig bad = alone("A").restore(backup("bad", new byte[1])).build();
+        NodeConfig good =
+                alone("A").restore(backup("good", Sum.number(5).array())).build();
+
+        assertThatThrownBy(() -> RaftNode.start(bad, machine.get())).hasMessageContaining("cannot read");
+        assertThatThrownBy(() -> RaftNode.start(alone("A").build(), machine.get()))
+                .hasMessageContaining("has not completed");
+        assertThatThrownBy(() -> RaftNode.start(bad, machine.get())).hasMessageContaining("cannot read");
+
+        try (RaftNode node = RaftNode.start(good, machine.get())) {
+            assertThat(add(node, 1)).isEqualTo(6);
+        }
+    }
+
+    @Test
+    void the_log_time_continues_from_that_of_the_backup() throws Exception {
+        DurableSum clock = new DurableSum(true) {
+            @Override
+            public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+                return Sum.number(timeMillis);
+            }
+        };
+        NodeConfig config =
+                alone("A").restore(backup("five", Sum.number(5).array())).build();
+
+        try (RaftNode node = RaftNode.start(config, clock)) {
+            assertThat(add(node, 1)).isGreaterThanOrEqualTo(5_000_000);
+        }
+    }
+
+    @Test
+    void founders_form_a_cluster_only_with_the_same_backup() throws Exception {
+        Path file = backup("five", Sum.number(5).array());
+        Path other = backup("six", Sum.number(6).array());
+        String withOther = RaftNode.check(founder("B").restore(other).build());
+        String withNone = RaftNode.check(founder("B").build());
+
+        try (RaftNode first = RaftNode.start(founder("A").restore(file).build(), new Sum());
+                RaftNode second = RaftNode.start(founder("B").restore(file).build(), new Sum())) {
+            assertThat(add(first, 1)).isEqualTo(6);
+            assertThat(second.served().report().cluster()).isNotIn(withOther, withNone);
+        }
+    }
+
+    @Test
+    void a_node_with_groups_is_refused() {
+        assertThatThrownBy(() -> RaftGroups.start(alone("A").restore(directory).build()))
+                .hasMessageContaining("raft-client restore DIR");
+    }
+}
