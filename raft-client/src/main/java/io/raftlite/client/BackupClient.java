@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin.Backup;
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.ClusterAdmin.Restored;
@@ -119,17 +120,21 @@ final class BackupClient {
 
     /** Sends a file to the leader, following redirects of other nodes. */
     Restored restore(Path file, boolean isForced) throws IOException {
+        JsonObject json = upload(file, "/api/v1/restore" + (isForced ? "?force=true" : ""));
+        return new Restored(Json.number(json, "index"), Json.optionalNumber(json, "keys"));
+    }
+
+    /** Sends a file to the node that takes it, and returns its response. */
+    JsonObject upload(Path file, String path) throws IOException {
         requireReadable(file);
         long sizeBytes = Files.size(file);
-        String path = "/api/v1/restore" + (isForced ? "?force=true" : "");
         Deque<URI> open = new ArrayDeque<>(nodes);
         for (int hops = 0; !open.isEmpty() && hops < MAX_HOPS + nodes.size(); hops++) {
             URI node = open.removeFirst();
             try {
                 NodeResponse response = new StreamingCall(cluster, node, progress).upload(path, file, sizeBytes);
                 if (response.isFromNode()) {
-                    return new Restored(
-                            Json.number(response.json(), "index"), Json.optionalNumber(response.json(), "keys"));
+                    return response.json();
                 }
                 reasons.add(node + ": " + response.reason());
                 if (response.status() == 307) {

@@ -480,6 +480,20 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Creates a group with the state in a backup. Its indexes, terms and time continue above those of the backup. With the same
+     * file it can be repeated.
+     *
+     * @return whether the group has elected a leader within {@code wait} after a node has read the file
+     * @throws IOException if the file cannot be read
+     * @throws Refused with the code {@code no-such-path} or {@code unsafe} if its nodes run release 1.2
+     */
+    public boolean createGroup(String name, String kind, Collection<String> nodes, Path backup, Duration wait)
+            throws IOException {
+        return new GroupChanges(cluster)
+                .createFromBackup(new BackupClient(cluster, changes.transfers()), name, kind, nodes, backup, wait);
+    }
+
+    /**
      * Moves a member of a created group to another node. The old node may be down. The opposite move cancels one that is in
      * progress.
      *

@@ -5,11 +5,14 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +23,10 @@ import java.util.function.Supplier;
  * release 1.2 ignore an unknown parameter, but refuse an unknown field or an {@code If-Match}.
  */
 record GroupChanges(ClientContext cluster) {
+
+    static final String RESTORE = "/api/v1/restore/";
+
+    private static final long POLL_NANOS = 200_000_000;
     /**
      * What the catalog has under one name.
      *
@@ -55,6 +62,34 @@ record GroupChanges(ClientContext cluster) {
                 }
             }
         }
+    }
+
+    boolean createFromBackup(
+            BackupClient transfer, String name, String kind, Collection<String> nodes, Path file, Duration wait)
+            throws IOException {
+        String target = RESTORE + Endpoint.requireGroup(name) + "?kind="
+                + URLEncoder.encode(kind, StandardCharsets.UTF_8)
+                + (nodes.isEmpty() ? "" : "&on=" + URLEncoder.encode(String.join(",", nodes), StandardCharsets.UTF_8));
+        try {
+            if (Json.isTrue(transfer.upload(file, target), "done")) {
+                return true;
+            }
+        } catch (Refused refusal) {
+            throw refusal.code().equals("group-required")
+                    ? new Refused(
+                            "this node cannot create a group from a backup; nothing was done",
+                            "no-such-path",
+                            "upgrade it to release 1.3, or create the group empty and then restore it")
+                    : refusal;
+        }
+        Deadline deadline = Deadline.in(wait);
+        while (!Json.isTrue(Json.object(call(ClientRequest.get(path(name))), "group"), "founded")) {
+            if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
     }
 
     boolean move(String name, String from, String to, Duration wait) {

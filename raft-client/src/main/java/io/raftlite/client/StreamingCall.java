@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.text.Durations;
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -51,10 +52,12 @@ final class StreamingCall {
 
     private volatile long sentBytes;
     private long uploadBytes;
+    private URI polled;
 
     StreamingCall(ClientContext cluster, URI node, Consumer<Progress> progress) {
         this.cluster = cluster;
         this.node = node;
+        this.polled = node;
         this.progress = progress;
     }
 
@@ -75,6 +78,8 @@ final class StreamingCall {
     /** Sends a file unchanged. */
     NodeResponse upload(String path, Path file, long sizeBytes) throws HttpFailure {
         uploadBytes = sizeBytes;
+        // A group that is being created has no status yet. Every group shows the transfers of its process.
+        polled = path.startsWith(GroupChanges.RESTORE) ? Endpoint.group(node, "_catalog") : node;
         Call call = cluster.caller().prepareTransfer(node, path, body(file));
         Duration timeout =
                 cluster.timeout().compareTo(MIN_RESTORE_TIMEOUT) < 0 ? MIN_RESTORE_TIMEOUT : cluster.timeout();
@@ -134,7 +139,7 @@ final class StreamingCall {
                     oldDeadline = Deadline.in(oldTimeout);
                 } else if (status.isDone()) {
                     deadline = isWorking(status.join(), oldDeadline) ? Deadline.in(timeout) : deadline;
-                    status = status(cluster, node);
+                    status = status(cluster, polled);
                 }
             }
             throw new SocketTimeoutException("timeout");

@@ -51,12 +51,30 @@ final class BackupBootstrap {
         Birth restored = new Birth(
                 config.clusterName(), clusterId(config, backup), config.self(), config.initialConfiguration());
         try (DataDirectory directory = host.open(config, restored)) {
-            if (directory.isUnused()) {
-                begin(config, directory, backup, machine, database);
-            }
-            DataDirectory.unmarkRestoring(data);
+            begin(config, directory, backup, machine, database);
         }
         return restored;
+    }
+
+    /** Like {@link #prepare}, for a group of the catalog. After an interrupted start it is empty, and so founds no log. */
+    static Birth prepareGroup(
+            NodeHost host,
+            NodeConfig config,
+            NodeBootstrap.CatalogIdentity given,
+            StateMachine machine,
+            Optional<NodeDatabase> database)
+            throws NodeException, IOException {
+        if (DataDirectory.isRestoring(config.data())) {
+            var unused = isComplete(host, config, given.birth(), true);
+            DataDirectory.unmarkRestoring(config.data());
+        }
+        if (given.backup().isPresent()) {
+            DataDirectory.markRestoring(config.data());
+            try (DataDirectory directory = host.open(config, given.birth())) {
+                begin(config, directory, given.backup().get(), machine, database);
+            }
+        }
+        return given.birth();
     }
 
     private static Optional<Path> file(NodeConfig config) {
@@ -116,6 +134,9 @@ final class BackupBootstrap {
             StateMachine machine,
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
+        if (!directory.isUnused()) {
+            throw new NodeException("another process has used " + config.data() + " meanwhile; start again");
+        }
         long index = Math.max(backup.baseIndex(), config.tuning().firstIndex() - 1);
         logger.warn(
                 "{} [STATE] starts from a backup, and lacks all later writes file={} origin={} firstIndex={}",
@@ -129,8 +150,8 @@ final class BackupBootstrap {
         } catch (IOException | RuntimeException | Error failure) {
             StateDirectory.discard(config.data().resolve(StateDirectory.NAME));
             throw new NodeException(
-                    "--restore: the state machine cannot read " + backup.file() + ": " + failure
-                            + "; fix that, or name another backup, and start again",
+                    "the state machine cannot read the backup: " + failure
+                            + "; fix that, or name another backup, and try again",
                     failure);
         }
         EntryId last = new EntryId(index, index);
@@ -140,5 +161,6 @@ final class BackupBootstrap {
                         new SnapshotMeta(
                                 last, backup.timeMillis(), 0, directory.birth().initial()),
                         state);
+        DataDirectory.unmarkRestoring(config.data());
     }
 }

@@ -7,6 +7,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.node.api.NodeApi;
+import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.SerialTask;
 import io.raftlite.node.catalog.Catalog;
@@ -64,6 +65,10 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
 
     private record Known(GroupFile file, String cluster) {}
 
+    /** A backup with which a group is to start here. */
+    record Offer(InitialBackup backup, CompletableFuture<Boolean> started) {}
+
+    private final Map<String, Offer> offers = new ConcurrentHashMap<>();
     private final NodeHost host;
     private final NodeConfig config;
     private final HostedGroups groups;
@@ -125,7 +130,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         births.keySet().removeAll(removal.check());
         births.forEach((name, birth) -> {
             try {
-                start(name, requireNonNull(known.get(name)).file, Map.of(), birth);
+                start(name, requireNonNull(known.get(name)).file, Map.of(), birth, Optional.empty());
             } catch (IOException | RuntimeException failure) {
                 logCannotStart(name, failure);
             }
@@ -190,7 +195,9 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         }
     }
 
-    private void start(String name, GroupFile file, Map<String, String> addresses, Birth birth) throws IOException {
+    private void start(
+            String name, GroupFile file, Map<String, String> addresses, Birth birth, Optional<InitialBackup> backup)
+            throws IOException {
         // The settings are hints for a group that has data: its members may all have moved.
         Map<NodeId, URI> members = new TreeMap<>(config.members());
         members.remove(config.self());
@@ -200,7 +207,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
             Kind kind = kind(file.kind());
             RaftNode group = groups.start(name, () -> {
                 claimDirectory(name, Optional.of(file));
-                return kind.start(name, own, Optional.of(new NodeBootstrap.CatalogIdentity(birth, file.firstIndex())));
+                return kind.start(
+                        name, own, Optional.of(new NodeBootstrap.CatalogIdentity(birth, file.firstIndex(), backup)));
             });
             known.put(name, new Known(file, birth.cluster()));
             group.callContext().guardChanges(change -> awaitNoOldData(name, group, change));
@@ -275,6 +283,11 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                     "this program has no state machine of the kind " + name + "; register it, and restart");
         }
         return kind;
+    }
+
+    /** Returns the backups that wait for their groups, by group id. The start of a group removes its offer. */
+    Map<String, Offer> offers() {
+        return offers;
     }
 
     /** Returns whether the catalog has made this group. */
@@ -385,7 +398,17 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 || (earlier.isPresent() && !GroupFile.read(directory).equals(Optional.of(file)))) {
             throw new IOException("this node has another group with that name; delete one of them");
         }
-        start(group.name(), file, group.members().addresses(), earlier.orElse(birth));
+        Optional<Offer> offer = Optional.ofNullable(offers.remove(group.id()));
+        try {
+            start(group.name(), file, group.members().addresses(), earlier.orElse(birth), offer.map(Offer::backup));
+        } catch (IOException | RuntimeException | Error failure) {
+            offer.ifPresent(taken -> taken.started.completeExceptionally(failure));
+            throw failure;
+        }
+        if (offer.isPresent()) {
+            offer.get().started.complete(true);
+            wake();
+        }
         logger.info("{} [GROUP] has started the group {} kind={}", config.name(), group.name(), group.kind());
     }
 

@@ -62,6 +62,7 @@ final class MultiGroupRoutes implements ResponseContext {
     private final NodeConfig config;
     private final Supplier<Map<String, RaftNode>> groups;
     private final Optional<GroupAdmin> admin;
+    private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
     private final GroupReadiness inventory;
     private final NodeHost host;
@@ -72,12 +73,14 @@ final class MultiGroupRoutes implements ResponseContext {
             NodeHost host,
             Supplier<Map<String, RaftNode>> groups,
             Optional<GroupAdmin> admin,
+            Optional<GroupRestorer> restorer,
             GroupLocator locator,
             GroupReadiness inventory) {
         this.host = host;
         this.locator = locator;
         this.inventory = inventory;
         this.admin = admin;
+        this.restorer = restorer;
         this.config = host.config();
         this.groups = groups;
         this.refusals = new AccessDeniedLog(config.name());
@@ -99,13 +102,15 @@ final class MultiGroupRoutes implements ResponseContext {
                 new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
                 new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
+        restorer.ifPresent(own -> routes.add(own.route(this)));
         admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, this).routes()));
         routes.add(
                 new Route(Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes))));
         Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
         HttpHandler api = new ApiDispatcher(routes, this, memory, config.spoolDirectory());
         HttpHandler pages = exchange -> {
-            boolean isOfCatalog = exchange.getRelativePath().startsWith(CatalogRoutes.GROUPS);
+            boolean isOfCatalog = exchange.getRelativePath().startsWith(CatalogRoutes.GROUPS)
+                    || exchange.getRelativePath().startsWith(GroupRestorer.PATH);
             if (isOfCatalog && admin.isEmpty()) {
                 ResponseWriter.send(exchange, Problem.NO_SUCH_PATH.response(NO_KINDS, this));
             } else if (isOfCatalog

@@ -10,6 +10,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.node.access.TokenFile;
+import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.http.Addresses;
@@ -46,7 +47,7 @@ final class NodeBootstrap {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
     /** The identity of a group that the catalog has made. The settings of the node do not say who its members are. */
-    record CatalogIdentity(Birth birth, long firstIndex) {}
+    record CatalogIdentity(Birth birth, long firstIndex, Optional<InitialBackup> backup) {}
 
     private NodeBootstrap() {}
 
@@ -241,7 +242,9 @@ final class NodeBootstrap {
             Optional<CatalogIdentity> given)
             throws NodeException {
         try {
-            Birth birth = BackupBootstrap.prepare(host, config, expected, machine, database);
+            Birth birth = given.isPresent()
+                    ? BackupBootstrap.prepareGroup(host, config, given.get(), machine, database)
+                    : BackupBootstrap.prepare(host, config, expected, machine, database);
             DataDirectory directory = host.open(config, birth);
             long firstIndex = given.map(CatalogIdentity::firstIndex)
                     .orElse(config.tuning().firstIndex());

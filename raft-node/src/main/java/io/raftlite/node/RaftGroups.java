@@ -12,6 +12,8 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -128,6 +130,7 @@ public final class RaftGroups implements AutoCloseable {
     private final Supplier<StoreFactory<RaftNode>> stores = new Lazy<>(RaftNode::loadStores);
     private final Optional<ManagedGroups> managed;
     private final Optional<GroupAdmin> admin;
+    private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
 
     private RaftGroups(Builder builder, NodeHost host, HostedGroups groups) throws NodeException {
@@ -148,10 +151,12 @@ public final class RaftGroups implements AutoCloseable {
                 : Optional.of(new ManagedGroups(host, groups, kinds, builder.onStart));
         this.admin = managed.map(
                 own -> new GroupAdmin(own, own::isFixed, config.tuning().firstIndex()));
+        this.restorer = managed.map(
+                own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
         this.locator = new GroupLocator(host, groups, managed, inventory);
         locator.opening();
-        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, locator, inventory)
+        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, inventory)
                 .handler(
                         host.security(),
                         host.links(),
@@ -276,6 +281,19 @@ public final class RaftGroups implements AutoCloseable {
      */
     public CompletableFuture<Boolean> create(String name, String kind, Set<String> nodes, Duration wait) {
         return admin().create(name, kind, Set.copyOf(nodes), wait);
+    }
+
+    /**
+     * Creates a group with the state in a backup; blocks. This node must be among its nodes: it reads the file, and the others get
+     * its snapshot. Indexes, terms and time continue above those of the backup. With the same file it can be repeated.
+     *
+     * @return whether the group has elected a leader within {@code wait} after the file was read
+     * @throws IOException if the file or its state cannot be read; there is no group then
+     * @throws io.raftlite.RaftException such as {@code Rejected} if another group has that name
+     */
+    public boolean create(String name, String kind, Set<String> nodes, Path backup, Duration wait) throws IOException {
+        return restorer.orElseThrow(() -> new IllegalStateException(MultiGroupRoutes.NO_KINDS))
+                .create(name, kind, Set.copyOf(nodes), backup, wait);
     }
 
     /**

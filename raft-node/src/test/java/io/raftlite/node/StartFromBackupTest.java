@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,33 @@ class StartFromBackupTest {
                 RaftNode second = RaftNode.start(founder("B").restore(file).build(), new Sum())) {
             assertThat(add(first, 1)).isEqualTo(6);
             assertThat(second.served().report().cluster()).isNotIn(withOther, withNone);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("machines")
+    void a_group_starts_from_a_backup_that_one_of_its_nodes_reads(Supplier<StateMachine> machine) throws Exception {
+        Path bad = backup("bad", new byte[1]);
+        Path good = backup("five", Sum.number(5).array());
+        Duration wait = Duration.ofMinutes(1);
+        try (RaftGroups first = RaftGroups.builder(founder("A").build())
+                        .kind("sum", name -> machine.get())
+                        .start();
+                RaftGroups second = RaftGroups.builder(founder("B").build())
+                        .kind("sum", name -> machine.get())
+                        .start()) {
+            assertThatThrownBy(() -> first.create("g", "sum", Set.of(), bad, wait))
+                    .hasMessageContainingAll("was not created", "cannot read");
+
+            assertThat(first.create("g", "sum", Set.of(), good, wait)).isTrue();
+
+            RaftNode other = second.find("g").orElseThrow();
+            assertThat(add(other, 1)).isEqualTo(6);
+            assertThat(second.create("g", "sum", Set.of(), good, wait)).isTrue();
+            assertThat(other.read(Sum.number(0)).get(1, MINUTES).result().getLong(0))
+                    .isEqualTo(6);
+            assertThatThrownBy(() -> first.create("g", "sum", Set.of(), bad, wait))
+                    .hasMessageContaining("exists");
         }
     }
 

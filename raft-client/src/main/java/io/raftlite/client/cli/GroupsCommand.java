@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -175,13 +176,19 @@ final class GroupsCommand extends Subcommand {
                             defaultValue = "store",
                             description = "the kind of its state machine [store]")
                     String kind,
-            @Mixin Wait wait) {
+            @Option(names = "--restore", paramLabel = "FILE", description = "a backup with its first state") @Nullable
+                    Path backup,
+            @Mixin Wait wait)
+            throws IOException {
         requireName(name);
         if (nodes != null && (nodes.isEmpty() || nodes.stream().anyMatch(String::isBlank))) {
             throw new UsageException("a node in --on is empty", "write it like --on A,B,C");
         }
         CommandContext context = root().openWithoutGroup();
-        boolean isDone = context.admin().createGroup(name, kind, nodes == null ? List.of() : nodes, wait.duration);
+        List<String> on = nodes == null ? List.of() : nodes;
+        boolean isDone = backup == null
+                ? context.admin().createGroup(name, kind, on, wait.duration)
+                : context.admin().createGroup(name, kind, on, backup, wait.duration);
         return report(context, name, isDone, wait, "created");
     }
 

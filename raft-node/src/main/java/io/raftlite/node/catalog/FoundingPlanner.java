@@ -31,6 +31,10 @@ final class FoundingPlanner {
         boolean mayFound = state.group(founder.group())
                 .filter(group -> group.id().equals(local.file().id()))
                 .filter(group -> mayFound(state, group, founder.isEmpty()))
+                .filter(group -> group.firstIndex() != GroupEntry.FROM_BACKUP
+                        || local.status()
+                                .filter(status -> status.firstIndex() > 1)
+                                .isPresent())
                 .isPresent();
         return mayFound == founder.mayFound() ? Optional.empty() : Optional.of(new Permit(founder.group(), mayFound));
     }

@@ -137,7 +137,37 @@ public final class GroupAdmin {
     }
 
     private GroupEntry entry(String name, String kind, SortedMap<String, String> founders) {
-        String id = ClusterId.of(name + "\n" + UUID.randomUUID());
+        return entry(name, ClusterId.of(name + "\n" + UUID.randomUUID()), kind, founders, firstIndex);
+    }
+
+    /** Returns the record of a group that begins with a backup, for {@link #submit}. Its id ends with {@code mark}. */
+    public CompletableFuture<GroupEntry> planFromBackup(
+            String name, String kind, Collection<String> on, String mark, Duration wait) {
+        if (!Addresses.isGroup(kind)) {
+            throw new IllegalArgumentException("a kind is named like a group, unlike '" + kind + "'");
+        }
+        String id = ClusterId.of(name + "\n" + UUID.randomUUID()).substring(mark.length()) + mark;
+        return read(name, wait)
+                .thenCompose(state -> awaitNames(state, on, deadline(wait)))
+                .thenApply(state -> {
+                    requireNotFixed(state, name);
+                    return entry(name, id, kind, founders(state, name, on), GroupEntry.FROM_BACKUP);
+                });
+    }
+
+    /** Returns the address of the first of these nodes; empty if this node is among them, or if that is unknown. */
+    public Optional<String> elsewhere(Collection<String> on) {
+        Catalog.State state = catalog.state();
+        SortedMap<String, String> named = nodes();
+        named.keySet().removeIf(id -> !on.contains(id) && !on.contains(state.name(id)));
+        return named.size() < on.size()
+                        || named.containsKey(catalog.status().self().value())
+                ? Optional.empty()
+                : named.values().stream().findFirst();
+    }
+
+    private static GroupEntry entry(
+            String name, String id, String kind, SortedMap<String, String> founders, long firstIndex) {
         TreeSet<String> nodes = new TreeSet<>(founders.keySet());
         Membership members = new Membership(id, 0, -1, founders, nodes, nodes);
         return new GroupEntry(name, id, kind, founders, firstIndex, members, Optional.empty());
@@ -331,7 +361,8 @@ public final class GroupAdmin {
                 : catalog.await(isComplete, REGISTRATION_TIMEOUT).thenCompose(now -> read(deadlineNanos));
     }
 
-    private CompletableFuture<Catalog.State> submit(CatalogCommand command) {
+    /** Submits a command, and returns the catalog after it; fails if it was refused. */
+    public CompletableFuture<Catalog.State> submit(CatalogCommand command) {
         return catalog.submit(command).thenCompose(refusal -> {
             if (!refusal.isEmpty()) {
                 throw new Rejected(Rejected.Reason.CONFLICT, refusal);

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param id random; differs from that of an earlier group with the same name
  * @param kind names the factory of its state machines
  * @param founders the first members, with their addresses
- * @param firstIndex the index at which its log begins
+ * @param firstIndex the index at which its log begins, or {@link #FROM_BACKUP}
  * @param members as its leader reported them last; at first the founders
  * @param move the move that is in progress
  */
@@ -28,6 +28,12 @@ public record GroupEntry(
         long firstIndex,
         Membership members,
         Optional<Move> move) {
+    /**
+     * The first index of a group that begins with a backup, which one founder has. The others found no log, and get its snapshot.
+     * Release 1.2 takes this for 1, so its nodes must not be a majority of the founders.
+     */
+    public static final long FROM_BACKUP = 0;
+
     /** A move in progress: the node {@code to} replaces the member {@code from}. */
     public record Move(String from, String to) {}
 

@@ -127,7 +127,9 @@ public final class ReconcilePlanner {
         }
         for (GroupEntry group : ownGroups(state)) {
             if (!locals.containsKey(group.name()) && !blocked.contains(group.name())) {
-                steps.add(new Start(group, birth(group), FoundingPlanner.mayFound(state, group, true)));
+                boolean mayFound =
+                        group.firstIndex() != GroupEntry.FROM_BACKUP && FoundingPlanner.mayFound(state, group, true);
+                steps.add(new Start(group, birth(group), mayFound));
             }
         }
         for (LocalGroups.Founder founder : groups.founders()) {

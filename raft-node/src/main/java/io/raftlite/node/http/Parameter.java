@@ -22,6 +22,8 @@ public enum Parameter {
     NODES("nodes", Type.TEXT),
     INDEX("index", Type.NUMBER),
     ID("id", Type.TEXT),
+    KIND("kind", Type.TEXT),
+    ON("on", Type.TEXT),
     TTL(
             "ttl",
             Type.DURATION,
