@@ -107,7 +107,7 @@ final class Candidate extends Role {
 
     private void grantedBy(NodeId voter, long incarnation) {
         granted.put(voter, incarnation);
-        if (isVoteDurable && server.quorum().isHeldBy(granted::containsKey)) {
+        if (isVoteDurable && server.recovery().isElectedBy(granted::containsKey)) {
             server.becomeLeader(granted);
         }
     }

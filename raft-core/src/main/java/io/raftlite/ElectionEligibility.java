@@ -26,10 +26,12 @@ final class ElectionEligibility {
 
     /**
      * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0,
-     * was not removed, and is bound by no lease promise.
+     * was not removed, and is bound by no lease promise. During a {@link Recovery} the priority does not count, because only the
+     * most complete log can win.
      */
     boolean mayCampaign(long now) {
-        return server.priority() > 0 && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
+        boolean isWilling = server.priority() > 0 || server.recovery().isInProgress();
+        return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
     }
 
     /**

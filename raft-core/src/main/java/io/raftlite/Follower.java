@@ -326,6 +326,13 @@ final class Follower extends Role {
     private void appendIfAbsent(Entry entry) {
         RaftLog log = server.log();
         if (entry.index() <= server.immutableIndex()) {
+            // Terms never fall along a log, so an entry below the base has a later term only in the gap of a jump.
+            Checks.check(
+                    entry.index() > log.base().index()
+                            || entry.term() <= log.base().term()
+                            || Jump.of(entry) != null,
+                    "no leader uses the indexes that this log has jumped over; upgrade the leader, and replace this member",
+                    entry);
             Checks.check(
                     entry.index() <= log.base().index() || log.term(entry.index()) == entry.term(),
                     "a committed entry is never overwritten",
@@ -405,7 +412,12 @@ final class Follower extends Role {
         if (server.log().matches(snapshot.last())) {
             server.commitTo(snapshot.index());
         }
-        if (snapshot.index() <= server.commitIndex()) {
+        Jump jump = server.jump();
+        if (jump != null && jump.target().equals(snapshot.last())) {
+            // The leader has jumped, so the announcement is committed. This server takes the same snapshot by itself.
+            server.commitTo(jump.announcement().index());
+            server.outbox().sendAfterTerm(snapshotResponse(offer, 0, false));
+        } else if (snapshot.index() <= server.commitIndex()) {
             verifiedIndex = Math.max(verifiedIndex, server.commitIndex());
             server.outbox().sendAfterWrites(snapshotResponse(offer, server.commitIndex(), false));
         } else {

@@ -30,9 +30,12 @@ final class Leader extends Role {
     private final ReadQueue reads;
     private final ReadConfirmation confirmation;
     private final ProposalWindow proposals;
+
+    /** The index of the first entry of this term that stays in the log; a repetition of a {@link Jump} does not. */
     private final long noOpIndex;
+
     private final long sinceNanos;
-    private final long sinceTimeMillis;
+    private long sinceTimeMillis;
     private long heartbeatDeadlineNanos;
 
     /**
@@ -51,7 +54,8 @@ final class Leader extends Role {
         this.reads = new ReadQueue();
         this.sinceNanos = server.now();
         this.sinceTimeMillis = server.log().lastTimeMillis();
-        this.noOpIndex = server.log().lastIndex() + 1;
+        Jump jump = server.jump();
+        this.noOpIndex = (jump == null ? server.log().lastIndex() : jump.index()) + 1;
         this.membership = membership();
         this.transfer = new LeadershipTransfer(server);
         this.proposals = new ProposalWindow(server);
@@ -129,18 +133,61 @@ final class Leader extends Role {
     }
 
     /**
-     * Announces the election, and appends an entry of this term, which lets entries of earlier terms be committed:
-     * a no-op, or the id of a new log. After a recovery from a lost quorum, more no-op entries fill the indexes that the lost members may have used.
+     * Announces the election, and appends an entry of this term, which lets entries of earlier terms be committed: a no-op, the
+     * id of a new log, or the announcement of a {@link Jump}.
      */
     void begin(SortedMap<NodeId, Long> voters) {
         for (NodeId voter : voters.keySet()) {
             replication.find(voter).ifPresent(peer -> peer.voted(sinceNanos));
         }
-        membership.appendLogId(voters);
-        while (server.log().lastIndex() < Math.max(noOpIndex, server.unusedUpTo())) {
-            server.append(Entry.of(server.nextId(), logTimeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0)));
+        Jump unfinished = server.jump();
+        if (unfinished != null) {
+            // The time stays the same, like everything else that the snapshots of all servers must have in common.
+            server.append(unfinished.toEntry(server.nextId(), server.log().lastTimeMillis()));
+        } else if (server.recovery().isInProgress()) {
+            announceJump(server.recovery().jumpIndex());
+        } else {
+            membership.appendLogId(voters);
+            while (server.log().lastIndex() < Math.max(noOpIndex, server.unusedUpTo())) {
+                appendNoOp();
+            }
         }
         heartbeat(sinceNanos);
+    }
+
+    private void appendNoOp() {
+        server.append(Entry.of(server.nextId(), logTimeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0)));
+    }
+
+    private void announceJump(long index) {
+        EntryId id = server.nextId();
+        server.append(new Jump(id, Math.max(index, id.index() + Jump.MIN_ENTRIES)).toEntry(id, logTimeMillis()));
+    }
+
+    @Override
+    void jump(long request, long index, long timeMillis) {
+        if (refuses(request, 1)) {
+            return;
+        }
+        sinceTimeMillis += Math.max(0, timeMillis - logTimeMillis());
+        server.track(request, server.nextId(), 1);
+        if (index > server.nextId().index()) {
+            announceJump(index);
+        } else {
+            appendNoOp();
+        }
+    }
+
+    @Override
+    void jumped() {
+        if (!server.recovery().isInProgress()) {
+            appendNoOp();
+        } else if (server.log().base().term() == server.term()) {
+            membership.appendRecovered();
+        } else {
+            // That jump may be from before the recovery, and then the lost members have used the indexes after it.
+            announceJump(server.recovery().jumpIndex());
+        }
     }
 
     @Override
@@ -272,6 +319,7 @@ final class Leader extends Role {
     private boolean isIdle(long now) {
         return server.quiescence().isIdle(now)
                 && reads.isEmpty()
+                && server.jump() == null
                 && transferTarget().isNone()
                 && membership.hasNoJoiningMember()
                 && hearsLeader(now)
@@ -325,18 +373,30 @@ final class Leader extends Role {
     /** Appends commands, each for its own request. */
     @Override
     void propose(long firstRequest, List<Proposal> commands) {
-        if (!transferTarget().isNone() && !commands.isEmpty()) {
-            server.fail(firstRequest, commands.size(), new RaftException.NotLeader(transferTarget()));
-            return;
+        if (!commands.isEmpty() && !refuses(firstRequest, commands.size())) {
+            proposals.propose(firstRequest, commands, logTimeMillis());
         }
-        if (server.founding().isInProgress() && !commands.isEmpty()) {
+    }
+
+    /** Fails requests for new entries if this leader may append none at present, and returns whether it did. */
+    private boolean refuses(long firstRequest, int count) {
+        if (!transferTarget().isNone()) {
+            server.fail(firstRequest, count, new RaftException.NotLeader(transferTarget()));
+        } else if (server.founding().isInProgress()) {
             server.fail(
                     firstRequest,
-                    commands.size(),
+                    count,
                     new RaftException.Overloaded("the id of this new log is not committed yet; try again shortly"));
-            return;
+        } else if (server.jump() != null) {
+            server.fail(firstRequest, count, jumping());
+        } else {
+            return false;
         }
-        proposals.propose(firstRequest, commands, logTimeMillis());
+        return true;
+    }
+
+    private static RaftException jumping() {
+        return new RaftException.Overloaded("the log jumps to a higher index; try again shortly");
     }
 
     /** Returns the log time for a new entry: that of the last entry at the election, plus the time since then. */
@@ -393,10 +453,12 @@ final class Leader extends Role {
 
     @Override
     void change(long request, ConfigurationChange change) {
-        if (transferTarget().isNone()) {
-            membership.change(request, change);
-        } else {
+        if (!transferTarget().isNone()) {
             server.fail(request, 1, new RaftException.NotLeader(transferTarget()));
+        } else if (server.jump() != null) {
+            server.fail(request, 1, jumping());
+        } else {
+            membership.change(request, change);
         }
     }
 
@@ -544,7 +606,9 @@ final class Leader extends Role {
     @Override
     void flush() {
         long now = server.now();
-        membership.proceed(now);
+        if (server.jump() == null) {
+            membership.proceed(now);
+        }
         boolean hasSentToAll = !replication.peers().isEmpty();
         for (PeerState peer : replication.peers()) {
             long nextIndex = peer.progress().nextIndex();
@@ -599,7 +663,7 @@ final class Leader extends Role {
                 server.commitIndex() < noOpIndex || server.configurations().countAfter(server.commitIndex()) <= 1,
                 "a leader makes one change at a time",
                 server.configuration());
-        Checks.check(!server.snapshots().isWriting(), "a leader's log is its own", noOpIndex);
+        Checks.check(!server.snapshots().isWritingReceived(), "a leader's log is its own", noOpIndex);
         replication.check();
         proposals.check();
     }

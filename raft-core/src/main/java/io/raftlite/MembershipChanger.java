@@ -68,6 +68,11 @@ final class MembershipChanger {
         }
     }
 
+    /** Appends the configuration of a {@link Recovery}, which ends it. It need not wait for a commit, because nothing changes. */
+    void appendRecovered() {
+        append(server.configuration());
+    }
+
     /** Begins a change, or refuses it with the reason. */
     void change(long request, ConfigurationChange change) {
         Configuration before = server.configuration();

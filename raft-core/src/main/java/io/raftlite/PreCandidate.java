@@ -104,7 +104,8 @@ final class PreCandidate extends Role {
     }
 
     private void campaignIfGranted() {
-        if (server.quorum().isHeldBy(granted::contains) && server.eligibility().mayCampaign(server.now())) {
+        if (server.recovery().isElectedBy(granted::contains)
+                && server.eligibility().mayCampaign(server.now())) {
             server.becomeCandidate(false, "pre-votes from " + granted);
         }
     }
@@ -126,7 +127,10 @@ final class PreCandidate extends Role {
     void tick(long now) {
         if (now >= deadlineNanos) {
             if (server.eligibility().mayCampaign(now)) {
-                server.becomePreCandidate("no majority of pre-votes, only from " + granted);
+                String missing = server.recovery().isInProgress()
+                        ? "after a recovery it needs the pre-votes of all survivors, and has them"
+                        : "no majority of pre-votes,";
+                server.becomePreCandidate(missing + " only from " + granted);
             } else {
                 server.becomeFollower(server.term(), NodeId.NONE, "may not stand at present");
             }

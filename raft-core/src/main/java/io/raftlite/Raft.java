@@ -53,8 +53,19 @@ public final class Raft {
     }
 
     /**
+     * Marks this server as a survivor of a recovery from a lost quorum. Call it after each start, before any other method. It
+     * has an effect while the server's configuration has {@code recoveries} and the index 0: then an election needs the votes of all
+     * voters, so that the most complete log wins, and the winner begins with a {@link #jump}.
+     *
+     * @param skippedEntries how many entries the lost members may have had beyond those of the survivors
+     */
+    public void recovered(long skippedEntries) {
+        server.recovery().begin(EntryId.requireInRange("skipped entries", skippedEntries));
+    }
+
+    /**
      * Keeps indexes up to {@code index} from being used by commands: if this server leads, it begins with empty entries
-     * up to there. This is for a cluster that was recovered from a lost quorum, whose lost members may have used them.
+     * up to there. Releases before 1.3 recovered a cluster this way; {@link #recovered} writes no entry for each index.
      */
     public void skip(long index) {
         server.skip(EntryId.requireInRange("index", index));
@@ -160,6 +171,21 @@ public final class Raft {
         }
     }
 
+    /**
+     * Makes the log continue above {@code index}, and at {@code timeMillis} or later, if this server leads. Neither goes back. The
+     * result is like that of a proposal: committed means that all later commands are above both.
+     *
+     * <p>A higher index is reached by a snapshot, so the driver of every server must take the one that {@link #snapshotIndex} asks
+     * for. No member may run a release before 1.3.
+     */
+    public void jump(long request, long index, long timeMillis) {
+        EntryId.requireInRange("index", index);
+        EntryId.requireInRange("log time", timeMillis);
+        if (admit(request, 1)) {
+            wokenRole().jump(request, index, timeMillis);
+        }
+    }
+
     /** Asks for the index of a linearizable read at this server; a follower asks its leader. */
     public void read(long request) {
         if (admit(request, 1)) {
@@ -209,6 +235,14 @@ public final class Raft {
         }
     }
 
+    /**
+     * Returns the index of a snapshot of the state after {@code appliedIndex}. That is the same index, unless the log is to
+     * {@link #jump} there. Then the snapshot is due at once, and the one before it must be kept until this one is installed.
+     */
+    public long snapshotIndex(long appliedIndex) {
+        return server.snapshots().indexOfState(appliedIndex);
+    }
+
     /** Returns the description of a snapshot at {@code index}, unless the log no longer has that index. */
     public Optional<SnapshotMeta> snapshotAt(long index, long timeMillis) {
         return halted == null ? server.snapshots().at(index, timeMillis) : Optional.empty();
@@ -222,7 +256,7 @@ public final class Raft {
     /** Records that a snapshot of this server's state is durable: the log before it may be dropped. */
     public void snapshotTaken(SnapshotMeta snapshot) {
         if (halted == null) {
-            server.snapshots().taken(snapshot);
+            server.snapshotTaken(snapshot);
         }
     }
 
@@ -355,16 +389,20 @@ public final class Raft {
                 server.takeResults());
     }
 
-    /** Returns whether this server leads, as far as it knows, and neither transfers leadership nor {@link #isFounding}. */
+    /** Returns whether this server leads, as far as it knows, and neither transfers leadership nor {@link #defersProposals}. */
     public boolean takesProposals() {
         return server.roleName() == Status.RoleName.LEADER
                 && server.role().transferTarget().isNone()
-                && !isFounding();
+                && !defersProposals();
     }
 
-    /** Returns whether this server leads a new log whose id is not committed yet. It refuses proposals as overloaded until then. */
-    public boolean isFounding() {
-        return server.roleName() == Status.RoleName.LEADER && server.founding().isInProgress();
+    /**
+     * Returns whether this server leads, but refuses proposals as overloaded for a moment: the id of its new log is not committed
+     * yet, or the log is about to {@link #jump}.
+     */
+    public boolean defersProposals() {
+        return server.roleName() == Status.RoleName.LEADER
+                && (server.founding().isInProgress() || server.jump() != null);
     }
 
     /** Returns whether this server leads in {@code term}, as far as it knows. */

@@ -70,7 +70,12 @@ public abstract sealed class RaftException extends RuntimeException {
              * The request was applied, and its result is no longer stored: the client has seen it, or it was very
              * large.
              */
-            ALREADY_SEEN
+            ALREADY_SEEN,
+            /**
+             * The request repeats a command from before a restore, so its first result may no longer hold. It was not applied
+             * again. Read the state to see whether the backup had its effect, and if not, send it as a new command.
+             */
+            RESTORED
         }
 
         private final Reason reason;

@@ -165,6 +165,10 @@ final class Replication {
 
     /** Sends a peer the entries that it lacks, as far as its window allows. */
     void replicate(PeerState peer) {
+        if (server.snapshots().isWriting()) {
+            // The log has just jumped, and its new base cannot be offered before it is durable.
+            return;
+        }
         RaftLog log = server.log();
         Progress progress = peer.progress();
         while (progress.maySend(log.lastIndex())) {

@@ -98,6 +98,14 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
 
     void configurationChanged() {}
 
+    /** See {@link Raft#jump}. */
+    void jump(long request, long index, long timeMillis) {
+        server.fail(request, 1, new RaftException.NotLeader(leader()));
+    }
+
+    /** Called when the log has just been replaced by the snapshot of a {@link Jump}. */
+    void jumped() {}
+
     /** Called when the clock may have measured the time wrongly. */
     void endLease() {}
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that all roles of one server share: term, vote, log, commit index. Only this class changes the role.
@@ -30,6 +31,7 @@ final class Server {
     private final EnvelopeFactory envelopes;
     private final Voting voting;
     private final Founding founding;
+    private final Recovery recovery;
     private final ElectionEligibility eligibility;
     private final Quiescence quiescence;
     private final Invariants invariants = new Invariants(this);
@@ -45,6 +47,9 @@ final class Server {
     private Quorum quorum;
     private Role role;
 
+    /** The jump that the last entry of the log announces or repeats. */
+    private @Nullable Jump jump;
+
     Server(RaftConfig config, RecoveredState recovered, Transport transport, Clock clock, Predicate<String> mayLog) {
         this.config = config;
         this.clock = clock;
@@ -59,6 +64,10 @@ final class Server {
         this.random = new SeededRandom(config.seed(), config.self());
         this.voting = new Voting(this);
         this.founding = new Founding(this);
+        this.recovery = new Recovery(this);
+        this.jump = recovered.tail().isEmpty()
+                ? null
+                : Jump.of(recovered.tail().get(recovered.tail().size() - 1));
         this.eligibility = new ElectionEligibility(this);
         this.quiescence = new Quiescence(this);
         this.snapshots = new SnapshotTracker(this, recovered.base());
@@ -119,6 +128,8 @@ final class Server {
         this.priorityLimit = other.priorityLimit;
         this.voting = other.voting.copy(this);
         this.founding = other.founding.copy(this);
+        this.recovery = other.recovery.copy(this);
+        this.jump = other.jump;
         this.eligibility = other.eligibility.copy(this);
         this.quiescence = other.quiescence.copy(this);
         this.snapshots = other.snapshots.copy(this);
@@ -212,12 +223,34 @@ final class Server {
     /** Handles a downloaded snapshot: the log starts again after it, unless it already has those entries. */
     void snapshotReceived(NodeId from, long session, SnapshotMeta snapshot) {
         if (snapshots.received(from, session, snapshot)) {
-            log.resetTo(snapshot);
-            configurations.resetTo(snapshot, commitIndex());
-            configurationChanged();
-            writes.install(snapshot, commitIndex());
-            snapshots.writingIn(writes.issued());
+            resetTo(snapshot);
         }
+    }
+
+    /** Handles a snapshot of this server's own state. That of a {@link Jump} replaces the log, like a downloaded one. */
+    void snapshotTaken(SnapshotMeta snapshot) {
+        if (jump == null || !snapshot.last().equals(jump.target())) {
+            snapshots.taken(snapshot);
+        } else {
+            snapshots.jumpTo(snapshot);
+            resetTo(snapshot);
+            role.jumped();
+        }
+    }
+
+    private void resetTo(SnapshotMeta snapshot) {
+        jump = null;
+        log.resetTo(snapshot);
+        configurations.resetTo(snapshot, commitIndex());
+        configurationChanged();
+        writes.install(snapshot, commitIndex());
+        snapshots.writingIn(writes.issued());
+    }
+
+    /** Returns the jump with which the log ends; null if there is none. */
+    @Nullable
+    Jump jump() {
+        return jump;
     }
 
     /** Ends all open requests; waiting messages are never sent. */
@@ -337,6 +370,7 @@ final class Server {
     void append(Entry entry) {
         log.append(entry);
         writes.append(entry);
+        jump = Jump.of(entry);
         if (entry.type() == Entry.Type.CONFIGURATION) {
             configurations.append(entry.index(), Configuration.decode(entry.payload()));
             configurationChanged();
@@ -362,16 +396,22 @@ final class Server {
     void truncateFrom(long index, String reason) {
         logger.info(Tag.REPLICATE, "truncates from index={} of {}: {}", index, log.lastId(), reason);
         log.truncateFrom(index);
+        // Only Founding truncates without appending next, and no jump precedes the id of a log.
+        jump = null;
         writes.truncateFrom(index);
         if (configurations.truncateFrom(index)) {
             configurationChanged();
         }
     }
 
-    /** Raises the commit index, except while the log's base is being written, which must be durable first. */
+    /**
+     * Raises the commit index, except while the log's base is being written, which must be durable first. The repetitions of a
+     * {@link Jump} are never committed.
+     */
     void commitTo(long index) {
         if (!snapshots.isWriting()) {
-            cursor.commitTo(index);
+            cursor.commitTo(
+                    jump == null ? index : Math.min(index, jump.announcement().index()));
         }
     }
 
@@ -508,6 +548,10 @@ final class Server {
 
     Founding founding() {
         return founding;
+    }
+
+    Recovery recovery() {
+        return recovery;
     }
 
     ElectionEligibility eligibility() {

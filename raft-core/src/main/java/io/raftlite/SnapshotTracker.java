@@ -21,6 +21,7 @@ final class SnapshotTracker {
     private boolean isFetchNew;
     private Optional<Ready.Fetch> failed = Optional.empty();
     private Optional<SnapshotMeta> writing = Optional.empty();
+    private boolean isOwn;
     private long writingSequence;
     private Optional<SnapshotMeta> installable = Optional.empty();
     private long compactTo;
@@ -38,6 +39,7 @@ final class SnapshotTracker {
         this.isFetchNew = other.isFetchNew;
         this.failed = other.failed;
         this.writing = other.writing;
+        this.isOwn = other.isOwn;
         this.writingSequence = other.writingSequence;
         this.installable = other.installable;
         this.compactTo = other.compactTo;
@@ -69,6 +71,11 @@ final class SnapshotTracker {
         return writing.isPresent();
     }
 
+    /** Like {@link #isWriting}, but false for this server's own snapshot of a {@link Jump}. */
+    boolean isWritingReceived() {
+        return isWriting() && !isOwn;
+    }
+
     /** Returns whether a received snapshot is being installed in the log or the state machine. */
     boolean isInstalling() {
         return writing.isPresent() || installable.isPresent();
@@ -77,7 +84,12 @@ final class SnapshotTracker {
     /** Returns the description of a snapshot at {@code index}. */
     Optional<SnapshotMeta> at(long index, long timeMillis) {
         RaftLog log = server.log();
-        if (index < log.base().index() || index > server.commitIndex() || isInstalling()) {
+        boolean isJump = index > server.commitIndex() && index == indexOfState(server.commitIndex());
+        if (isInstalling() || index < log.base().index() || (index > server.commitIndex() && !isJump)) {
+            return Optional.empty();
+        }
+        if (index != indexOfState(index)) {
+            // This snapshot would replace the announcement of a jump that is still to be made.
             return Optional.empty();
         }
         ConfigurationHistory.At at = server.configurations().at(index);
@@ -86,8 +98,22 @@ final class SnapshotTracker {
             // offer others a snapshot from that time.
             return Optional.empty();
         }
-        return Optional.of(
-                new SnapshotMeta(new EntryId(index, log.term(index)), timeMillis, at.index(), at.configuration()));
+        // A jump has the term of its announcement, which is the last committed entry.
+        long term = log.term(Math.min(index, server.commitIndex()));
+        return Optional.of(new SnapshotMeta(new EntryId(index, term), timeMillis, at.index(), at.configuration()));
+    }
+
+    /** See {@link Raft#snapshotIndex}. */
+    long indexOfState(long appliedIndex) {
+        Jump jump = server.jump();
+        return jump != null && appliedIndex >= jump.announcement().index() ? jump.index() : appliedIndex;
+    }
+
+    /** Makes this server's own snapshot at the target of a {@link Jump} the base of the log. */
+    void jumpTo(SnapshotMeta snapshot) {
+        server.logger().info(Tag.SNAPSHOT, "jumps from index={} to {}", server.commitIndex(), snapshot.last());
+        writing = Optional.of(snapshot);
+        isOwn = true;
     }
 
     /**
@@ -161,6 +187,7 @@ final class SnapshotTracker {
         }
         server.logger().info(Tag.SNAPSHOT, "installs the snapshot {} in place of log {}", snapshot.last(), log);
         writing = Optional.of(snapshot);
+        isOwn = false;
         return true;
     }
 

@@ -369,6 +369,7 @@ final class LeaderRequest implements BatchCaller.Reply {
             case "not-found", "compare-failed", "not-a-number" -> Optional.of(new No(detail, code, problem.hint()));
             case SessionWriter.SEEN ->
                 Optional.of(unknown("the cluster no longer keeps its result", code, problem.hint()));
+            case "restored" -> Optional.of(unknown(detail, code, problem.hint()));
             case KnownIncarnation.REPLACED ->
                 Optional.of(new Refused(
                         "another cluster has replaced the one that you have read; nothing was done",

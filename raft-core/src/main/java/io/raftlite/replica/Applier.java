@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,17 +36,19 @@ final class Applier {
 
     private final StateMachine machine;
     private final Optional<DurableState> database;
+    private final LongSupplier restoreIndex;
     private Sessions sessions = new Sessions();
     private long appliedIndex;
     private long timeMillis;
     private boolean failed;
 
     Applier(StateMachine machine) {
-        this(machine, Optional.empty());
+        this(machine, Optional.empty(), () -> 0);
     }
 
-    /** @param database is {@code machine}, or what that passes its commands to */
-    Applier(StateMachine machine, Optional<DurableState> database) {
+    /** See {@link Replica.Options}. */
+    Applier(StateMachine machine, Optional<DurableState> database, LongSupplier restoreIndex) {
+        this.restoreIndex = restoreIndex;
         this.database = database;
         this.machine = machine;
     }
@@ -177,8 +180,9 @@ final class Applier {
         }
     }
 
-    private static Applied replayed(StoredResult copied) {
+    private Applied replayed(StoredResult copied) {
         EntryId entryId = copied.entryId();
+        sessions.lastRestore().requireAfter(entryId);
         ByteBuffer result = copied.result()
                 .orElseThrow(() -> new RaftException.Rejected(
                         RaftException.Rejected.Reason.ALREADY_SEEN,
@@ -189,7 +193,8 @@ final class Applier {
 
     /** Returns the first result of a command that was applied before; throws {@code refusal} if it was not. */
     Applied storedResult(Origin origin, ByteBuffer command, RaftException refusal) {
-        StoredResult first = sessions.recall(origin).orElseThrow(() -> refusal);
+        StoredResult first =
+                sessions.recall(origin).orElseThrow(() -> sessions.lastRestore().correct(refusal, timeMillis));
         requireSame(origin, command);
         return replayed(first);
     }
@@ -198,8 +203,12 @@ final class Applier {
         try {
             // The state machine gets a slice, because a session's numbers or a key may precede the command in the
             // entry.
-            return Objects.requireNonNull(
+            ByteBuffer result = Objects.requireNonNull(
                     machine.apply(entry.index(), entry.timeMillis(), command.slice()), "apply returned null");
+            if (restoreIndex.getAsLong() == entry.index()) {
+                sessions.restored(new LastRestore(entry.index(), entry.timeMillis()));
+            }
+            return result;
         } catch (RuntimeException | Error cause) {
             failed = true;
             throw new ApplyFailedException(entry.id(), cause);
@@ -239,22 +248,33 @@ final class Applier {
         return appliedIndex;
     }
 
+    /** Captures the current state, for a snapshot of the applied index. */
+    Captured capture(RecentKeys recent) {
+        return capture(recent, appliedIndex);
+    }
+
     /**
      * Captures the current state.
      *
      * @param recent the recent idempotency keys; those of entries that are not applied yet do no harm
+     * @param index the index of the snapshot: the applied one, or that to which the log jumps from there
      */
-    Captured capture(RecentKeys recent) {
+    Captured capture(RecentKeys recent, long index) {
         requireNotFailed(EntryId.ZERO);
-        onDatabase(new EntryId(appliedIndex, 0), state -> state.sync(appliedIndex));
+        onDatabase(new EntryId(appliedIndex, 0), state -> state.sync(index, index > appliedIndex));
         Sessions.Captured heldSessions = sessions.capture();
         Snapshot heldMachine = Objects.requireNonNull(machine.snapshot(), "snapshot returned null");
-        return new Captured(appliedIndex, timeMillis, new ReleaseOnceSnapshot(heldMachine.after(out -> {
+        return new Captured(index, timeMillis, new ReleaseOnceSnapshot(heldMachine.after(out -> {
             DataOutputStream data = new DataOutputStream(out);
             data.writeByte(hasDatabase() ? REFERENCE_FORMAT : FORMAT);
             heldSessions.writeTo(data, recent);
             data.flush();
         })));
+    }
+
+    /** Continues after the target of a jump, with the same state. */
+    void jumpTo(long index) {
+        appliedIndex = index;
     }
 
     /** Replaces the whole state with a snapshot, and returns the recent idempotency keys in it. */

@@ -43,6 +43,10 @@ final class ApplyQueue {
     private final WaitingCommands commands = new WaitingCommands();
     private final WaitingReads reads = new WaitingReads();
     private long givenToApplier;
+
+    /** The index to which the log jumps from the state that the applier has; 0 if there is no jump. */
+    private long jumpIndex;
+
     private long loadingTo;
     private long loads;
     private boolean serving;
@@ -169,6 +173,7 @@ final class ApplyQueue {
         }
         snapshots.applying(bytes);
         givenToApplier = last;
+        jumpIndex = 0;
         onApplier(() -> {
             // The futures are completed before the loop is notified, so that commands which clients send in reaction
             // join the next batch.
@@ -222,8 +227,27 @@ final class ApplyQueue {
             }
         }
         snapshots.installing();
-        commits.installed(snapshot);
-        restore(snapshot);
+        if (snapshot.index() == jumpIndex) {
+            jumpTo(snapshot);
+        } else {
+            commits.installed(snapshot);
+            restore(snapshot);
+        }
+    }
+
+    /** Continues at the target of a jump. The state machine has the state of that snapshot already. */
+    private void jumpTo(SnapshotMeta snapshot) {
+        givenToApplier = snapshot.index();
+        onApplier(() -> {
+            try {
+                // The storage keeps an installed snapshot until it was opened.
+                storage.open(snapshot).close();
+            } catch (IOException unreadable) {
+                throw new Applier.ApplyFailedException(snapshot.last(), unreadable);
+            }
+            applier.jumpTo(snapshot.index());
+            workers.loop().execute(() -> raft.applied(snapshot.index()));
+        });
     }
 
     /** Starts the state machine with a snapshot that is durable here. */
@@ -320,12 +344,15 @@ final class ApplyQueue {
 
     /** Captures the state if a snapshot is due. */
     void takeSnapshot() {
-        if (snapshots.isDue()) {
-            snapshots.begin();
+        long index = raft.snapshotIndex(givenToApplier);
+        boolean isJump = index > givenToApplier;
+        if (isJump ? snapshots.mayJump() : snapshots.isDue()) {
+            snapshots.begin(isJump);
+            jumpIndex = isJump ? index : 0;
             RecentKeys recent = keys.recent();
             onApplier(() -> {
                 try {
-                    Applier.Captured captured = applier.capture(recent);
+                    Applier.Captured captured = applier.capture(recent, index);
                     workers.loop().execute(() -> snapshots.captured(captured));
                 } catch (Applier.ApplyFailedException failed) {
                     throw failed;

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * <pre>
  *   u8    format, 1
- *   u8    1 if the database came from the leader, and so may be ahead of the log; else 0
+ *   u8    1 if the database may be ahead of the log: it came from the leader, or the log is about to jump; else 0
  *   u64   the incarnation of the member
  *   u64   previous: the record has every command after this index, up to its own key
  *   each command: u64 index, u32 CRC32C of the command, u32 length of the result, the result

@@ -60,7 +60,7 @@ final class Database {
         if (stored.all().isEmpty()) {
             // An empty first record stores the owner, so that from now on a copy of this database differs from a new
             // one.
-            commit(0, List.of(), -1);
+            commit(0, List.of(), -1, false);
         }
         return stored;
     }
@@ -81,13 +81,13 @@ final class Database {
     }
 
     /** Commits a batch, and deletes some of the records up to {@code obsoleteIndex}. */
-    void commit(long at, List<Result> results, long obsoleteIndex) throws Exception {
+    void commit(long at, List<Result> results, long obsoleteIndex, boolean isAheadOfLog) throws Exception {
         List<Long> obsolete = new ArrayList<>();
         while (obsolete.size() < MAX_OBSOLETE && !keys.isEmpty() && keys.element() <= obsoleteIndex) {
             obsolete.add(keys.element());
             resultsAfter = Math.max(resultsAfter, keys.remove());
         }
-        machine.commit(at, new BatchRecord(false, owner, index, results).encode(), obsolete);
+        machine.commit(at, new BatchRecord(isAheadOfLog, owner, index, results).encode(), obsolete);
         keys.add(at);
         index = at;
     }

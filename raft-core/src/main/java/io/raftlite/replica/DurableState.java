@@ -185,7 +185,7 @@ public final class DurableState implements StateMachine {
                 if (damage.isPresent()) {
                     throw new IllegalStateException("the database cannot be read: " + damage.get(), damage.get());
                 }
-                return new Applier(this, Optional.of(this))
+                return new Applier(this, Optional.of(this), () -> 0)
                         .capture(new RecentKeys())
                         .content();
             } finally {
@@ -282,23 +282,27 @@ public final class DurableState implements StateMachine {
     /** Commits the commands since the last batch. */
     void endBatch() {
         if (!batch.isEmpty()) {
-            run(() -> commit(batch.get(batch.size() - 1).index()));
+            run(() -> commit(batch.get(batch.size() - 1).index(), false));
         }
     }
 
-    private void commit(long at) throws Exception {
-        database.commit(at, batch, holds == 0 ? snapshotIndex : -1);
+    private void commit(long at, boolean isAheadOfLog) throws Exception {
+        database.commit(at, batch, holds == 0 ? snapshotIndex : -1, isAheadOfLog);
         storedBytes += RECORD_BYTES + (long) RESULT_BYTES * batch.size() + batchBytes;
         batch.clear();
         batchBytes = 0;
     }
 
-    /** Makes the state after {@code applied} durable, so that a snapshot can refer to it. */
-    void sync(long applied) {
+    /**
+     * Makes the state after {@code applied} durable, so that a snapshot can refer to it.
+     *
+     * @param isJump whether the log reaches that index only with this snapshot
+     */
+    void sync(long applied, boolean isJump) {
         run(() -> {
             if (applied > database.index()) {
                 requireReplayed();
-                commit(applied);
+                commit(applied, isJump);
             }
             machine.sync();
             store.deleteReceived(applied);

@@ -53,7 +53,7 @@ final class IdempotencyKeyFilter {
     /** The term of the first entry of the log, if this server has seen it. */
     private long firstTerm = NO_TERM;
 
-    private long knownMillis;
+    private volatile long knownMillis;
     private long knownNanos;
 
     /** The latest term in which this server has led. */
@@ -222,6 +222,11 @@ final class IdempotencyKeyFilter {
     private boolean isFull(long client) {
         int free = maxKeys - recent.size();
         return free <= 0 || (client != Sender.NO_CLIENT && recent.count(client) / SHARE >= free);
+    }
+
+    /** Returns the log time of the last entry that is known. Thread-safe. */
+    long lastEntryMillis() {
+        return knownMillis;
     }
 
     /** Returns the log time, which advances even while nothing is appended. */

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +58,15 @@ public final class Replica {
      *
      * @param lines a limit on log lines, which the replicas of a process share
      * @param database the open state of a {@link DurableStateMachine}: the replica's machine, or what that passes its commands to
+     * @param restoreIndex returns the index of the last command that has replaced the machine's whole state, as a restore does; 0
+     *     if it has applied none. Earlier commands are refused if they are repeated. Called on the applier's thread
      */
-    public record Options(LogLimit lines, Optional<DurableState> database) {}
+    public record Options(LogLimit lines, Optional<DurableState> database, LongSupplier restoreIndex) {
+        /** Creates the options for a machine that restores no backups. */
+        public Options(LogLimit lines, Optional<DurableState> database) {
+            this(lines, database, () -> 0);
+        }
+    }
 
     private final RaftConfig config;
     private final Raft raft;
@@ -121,7 +129,7 @@ public final class Replica {
                     + " machine and in its options; RaftNode of raft-node does that");
         }
         LogLimit lines = options.lines();
-        Applier applier = new Applier(machine, options.database());
+        Applier applier = new Applier(machine, options.database(), options.restoreIndex());
         this.config = config;
         this.raft = new Raft(config, recovered, transport, clock, lines::takeLine);
         this.clock = clock;
@@ -129,7 +137,8 @@ public final class Replica {
                 event -> workers.loop().execute(() -> calls.run(event)),
                 work -> calls.runOutside(() -> workers.applier().execute(work)),
                 workers.completer());
-        this.snapshots = new SnapshotTaker(config, raft, storage, completions, lines, applier, this.workers.applier());
+        this.snapshots =
+                new SnapshotTaker(config, raft, clock, storage, completions, lines, applier, this.workers.applier());
         this.proposals = new ProposalBatcher(config, raft, clock, requests);
         this.keys = new IdempotencyKeyFilter(raft, clock, proposals);
         this.submissions = new SubmissionQueue(config, raft, clock, machine, keys, proposals, requests, completions);
@@ -237,6 +246,39 @@ public final class Replica {
     /** Keeps indexes from being used by commands; see {@link Raft#skip}. */
     public void skip(long index) {
         calls.run(() -> raft.skip(index));
+    }
+
+    /** See {@link Raft#recovered}. */
+    public void recovered(long skippedEntries) {
+        calls.run(() -> raft.recovered(skippedEntries));
+    }
+
+    /**
+     * Makes the log continue above {@code index}, and at {@code timeMillis} or later; see {@link Raft#jump}. Commands wait
+     * meanwhile, until the leader has written a snapshot.
+     */
+    public void jump(long index, long timeMillis, CompletableFuture<Applied> future) {
+        EntryId.requireInRange("index", index);
+        EntryId.requireInRange("log time", timeMillis);
+        ifAccepted(
+                future,
+                () -> submissions.submit(
+                        () -> {
+                            // Collected commands go first, or the core would refuse them.
+                            proposals.proposeNow();
+                            raft.jump(
+                                    requests.add(future, null, 0, deadlineNanos())
+                                            .id(),
+                                    index,
+                                    timeMillis);
+                        },
+                        0,
+                        future));
+    }
+
+    /** Returns the log time of the last entry that the state machine has got. Thread-safe. */
+    public long logTimeMillis() {
+        return keys.lastEntryMillis();
     }
 
     /** Submits a command without identification: if it is sent again, it is applied again. */

@@ -50,6 +50,7 @@ final class Sessions {
     static final String RECENT_KEYS = "\u0000raft-lite:recent-keys:";
     private static final String OWNERS = "\u0000raft-lite:session-owners:";
     private static final String FINGERPRINTS = "\u0000raft-lite:command-prints:";
+    private static final String LAST_RESTORE = "\u0000raft-lite:last-restore:";
 
     /**
      * One client's session. It changes in place until a {@link Captured} state shares it; then the next change replaces
@@ -92,6 +93,7 @@ final class Sessions {
     private final TreeMap<Long, Origin> large = new TreeMap<>();
     private long bytes;
     private long captures;
+    private LastRestore lastRestore = LastRestore.NONE;
 
     /**
      * Returns the state as it is now, to be written while later commands change it. Only references are copied, because
@@ -99,7 +101,15 @@ final class Sessions {
      */
     Captured capture() {
         captures++;
-        return new Captured(new ArrayList<>(sessions.values()), keys.all());
+        return new Captured(new ArrayList<>(sessions.values()), keys.all(), lastRestore);
+    }
+
+    void restored(LastRestore restore) {
+        lastRestore = restore;
+    }
+
+    LastRestore lastRestore() {
+        return lastRestore;
     }
 
     /** Returns a session that may be changed: a copy, if a captured state shares the given one. */
@@ -403,7 +413,7 @@ final class Sessions {
     }
 
     /** The state at one moment: the sessions, the longest idle first, and the keys, the oldest first. */
-    record Captured(List<Session> sessions, List<KeyedResult> keys) {
+    record Captured(List<Session> sessions, List<KeyedResult> keys, LastRestore lastRestore) {
         /**
          * Writes the whole state. All numbers are big-endian:
          *
@@ -415,8 +425,8 @@ final class Sessions {
          *   a result is u64 index, u64 term, u32 length or all ones if it is not kept, so many bytes
          * </pre>
          *
-         * <p>The recent keys, the owners of sessions, and the fingerprints of the commands with the keys are written
-         * before the keys, in chunks that look like keys.
+         * <p>The recent keys, the owners of sessions, the fingerprints of the commands with the keys, and the last restore are
+         * written before the keys, in chunks that look like keys.
          */
         void writeTo(DataOutputStream out, RecentKeys recent) throws IOException {
             out.writeByte(FORMAT);
@@ -435,10 +445,12 @@ final class Sessions {
             List<ByteBuffer> recentKeys = recent.chunks();
             List<ByteBuffer> owners = chunks(owners());
             List<ByteBuffer> fingerprints = chunks(fingerprints());
-            out.writeInt(recentKeys.size() + owners.size() + fingerprints.size() + keys.size());
+            List<ByteBuffer> restore = chunks(lastRestore.encode());
+            out.writeInt(recentKeys.size() + owners.size() + fingerprints.size() + restore.size() + keys.size());
             writeChunks(out, RECENT_KEYS, recentKeys);
             writeChunks(out, OWNERS, owners);
             writeChunks(out, FINGERPRINTS, fingerprints);
+            writeChunks(out, LAST_RESTORE, restore);
             for (KeyedResult storedResult : keys) {
                 writeKey(out, storedResult.key(), storedResult.timeMillis(), storedResult.stored());
             }
@@ -513,6 +525,9 @@ final class Sessions {
                 } else if (timeMillis == RESERVED_MILLIS && key.startsWith(FINGERPRINTS)) {
                     ByteBuffer chunk = storedResult.result().orElseThrow(() -> new IOException("prints are missing"));
                     fingerprints.writeBytes(StoredResult.copy(chunk));
+                } else if (timeMillis == RESERVED_MILLIS && key.startsWith(LAST_RESTORE)) {
+                    read.lastRestore = LastRestore.decode(
+                            storedResult.result().orElseThrow(() -> new IOException("the last restore is missing")));
                 } else {
                     read.store(new Origin.Keyed(key), timeMillis, storedResult);
                 }

@@ -1,5 +1,6 @@
 package io.raftlite.replica;
 
+import io.raftlite.Clock;
 import io.raftlite.EntryId;
 import io.raftlite.Raft;
 import io.raftlite.RaftConfig;
@@ -31,9 +32,11 @@ import org.slf4j.MarkerFactory;
 final class SnapshotTaker {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
     private static final Marker MARKER = MarkerFactory.getMarker("SNAPSHOT");
+    private static final long JUMP_RETRY_NANOS = 1_000_000_000;
 
     private final RaftConfig config;
     private final Raft raft;
+    private final Clock clock;
     private final Storage storage;
     private final CompletionBatch completions;
     private final LogLimit lines;
@@ -49,9 +52,15 @@ final class SnapshotTaker {
     private long lastSizeBytes;
     private boolean taking;
 
+    /** The snapshot with which a restart begins until that of a jump is installed, although it is no longer the latest file. */
+    private @Nullable SnapshotMeta beforeJump;
+
+    private long jumpRetryNanos;
+
     SnapshotTaker(
             RaftConfig config,
             Raft raft,
+            Clock clock,
             Storage storage,
             CompletionBatch completions,
             LogLimit lines,
@@ -62,6 +71,7 @@ final class SnapshotTaker {
         this.lines = lines;
         this.config = config;
         this.raft = raft;
+        this.clock = clock;
         this.storage = storage;
         this.completions = completions;
     }
@@ -94,6 +104,11 @@ final class SnapshotTaker {
     /** Records that a snapshot of the leader replaces everything applied so far. */
     void installing() {
         appliedBytes = 0;
+        SnapshotMeta kept = beforeJump;
+        beforeJump = null;
+        if (kept != null && kept.index() > 0) {
+            storage.pin(kept, false);
+        }
     }
 
     /** Records the size of the snapshot from which the state was restored. */
@@ -106,13 +121,32 @@ final class SnapshotTaker {
         return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && appliedBytes >= enough));
     }
 
+    /** Returns whether the snapshot of a jump may begin. No command is applied until it succeeds, so a failed one is repeated. */
+    boolean mayJump() {
+        return !taking && (beforeJump == null || clock.nanoTime() - jumpRetryNanos >= 0);
+    }
+
     /** Records that the state is being captured. */
-    void begin() {
+    void begin(boolean isJump) {
+        if (isJump) {
+            jumpRetryNanos = clock.nanoTime() + JUMP_RETRY_NANOS;
+            keepLatest();
+        }
         taking = true;
         isUrgent = false;
         appliedBytes = 0;
         inFlight.addAll(queued);
         queued.clear();
+    }
+
+    private void keepLatest() {
+        if (beforeJump == null) {
+            SnapshotMeta latest = raft.latestSnapshot();
+            beforeJump = latest;
+            if (latest.index() > 0) {
+                storage.pin(latest, true);
+            }
+        }
     }
 
     /** Passes the captured state to the storage, unless there is nothing to write. */

@@ -88,15 +88,20 @@ final class SubmissionQueue {
 
     /** Submits an entry that is no command of the state machine. */
     void submit(Proposal proposal, CompletableFuture<Applied> result) {
+        submit(() -> proposals.add(proposal, result), proposal.payloadBytes(), result);
+    }
+
+    /** Runs a task that appends an entry, after the submissions that wait. */
+    void submit(Runnable append, int payloadBytes, CompletableFuture<Applied> result) {
         if (isOpen()) {
-            proposals.add(proposal, result);
+            append.run();
         } else {
-            hold(() -> proposals.add(proposal, result), result, proposal.payloadBytes());
+            hold(append, result, payloadBytes);
         }
     }
 
     private boolean isOpen() {
-        return waiting.isEmpty() && !raft.isFounding();
+        return waiting.isEmpty() && !raft.defersProposals();
     }
 
     private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes) {
@@ -114,7 +119,7 @@ final class SubmissionQueue {
 
     /** Proposes or refuses the waiting commands, as far as that is possible now. */
     void resume() {
-        while (!waiting.isEmpty() && keys.knowsAllKeys() && !raft.isFounding()) {
+        while (!waiting.isEmpty() && keys.knowsAllKeys() && !raft.defersProposals()) {
             removeFirst().decide.run();
         }
     }

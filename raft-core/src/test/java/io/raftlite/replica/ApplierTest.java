@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class ApplierTest {
     private final Journal journal = new Talkative();
-    private final Applier applier = new Applier(journal);
+    private long restoreIndex;
+    private final Applier applier = new Applier(journal, Optional.empty(), () -> restoreIndex);
     private long lastIndex;
 
     @Test
@@ -48,6 +49,65 @@ class ApplierTest {
 
         assertThat(second).isEqualTo(new Applied(first.result(), first.index(), first.term(), true));
         assertThat(journal.commands).containsExactly("a");
+    }
+
+    @Test
+    void command_from_before_a_restore_is_neither_acknowledged_nor_applied_again() {
+        List<Origin> undone = List.of(new Origin.Keyed("k"), new Origin.InSession(register(), 1, 0));
+        undone.forEach(origin -> result(origin, "a"));
+        restore();
+
+        for (Origin origin : undone) {
+            assertThat(apply(origin, "a").refusal().orElseThrow()).satisfies(ApplierTest::isRestored);
+            assertThatThrownBy(() -> applier.storedResult(origin, bytes("a"), new RaftException.Overloaded("full")))
+                    .satisfies(ApplierTest::isRestored);
+        }
+        assertThat(journal.commands).containsExactly("a", "a", "restore");
+    }
+
+    @Test
+    void restore_and_later_commands_get_their_first_results() {
+        restore();
+        result(new Origin.Keyed("later"), "a");
+
+        assertThat(result(new Origin.Keyed("restore"), "restore").replayed()).isTrue();
+        assertThat(result(new Origin.Keyed("later"), "a").replayed()).isTrue();
+    }
+
+    @Test
+    void key_without_a_stored_result_counts_as_applied_only_long_after_a_restore() {
+        RaftException seen = new RaftException.Rejected(RaftException.Rejected.Reason.ALREADY_SEEN, "it was applied");
+        Origin key = new Origin.Keyed("k");
+        restore();
+
+        assertThatThrownBy(() -> applier.storedResult(key, bytes("a"), seen)).satisfies(ApplierTest::isRestored);
+        apply(entry(Entry.Type.NO_OP, RecentKeys.LONGEST_MILLIS + 1, bytes("")));
+        assertThatThrownBy(() -> applier.storedResult(key, bytes("a"), seen)).isSameAs(seen);
+    }
+
+    @Test
+    void snapshot_remembers_the_last_restore() throws IOException {
+        Origin key = new Origin.Keyed("k");
+        result(key, "a");
+        restore();
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        applier.capture(new RecentKeys()).content().writeTo(out);
+        Applier other = new Applier(new Journal());
+        SnapshotMeta snapshot = new SnapshotMeta(new EntryId(lastIndex, 1), 0, 0, TestReplica.configuration("A"));
+
+        other.restore(snapshot, new ByteArrayInputStream(out.toByteArray()));
+
+        assertThat(apply(other, entry(key.proposal(bytes("a")))).refusal().orElseThrow())
+                .satisfies(ApplierTest::isRestored);
+    }
+
+    private void restore() {
+        restoreIndex = lastIndex + 1;
+        result(new Origin.Keyed("restore"), "restore");
+    }
+
+    private static void isRestored(Throwable refusal) {
+        assertThat(((RaftException.Rejected) refusal).reason()).isEqualTo(RaftException.Rejected.Reason.RESTORED);
     }
 
     @Test

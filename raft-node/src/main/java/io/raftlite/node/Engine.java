@@ -75,6 +75,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Engine implements ReplicaInternals {
     private static final Logger logger = LoggerFactory.getLogger(Engine.class);
+
+    /** How many entries the lost members of a recovery may have had beyond the survivors: hours of the highest load. */
+    private static final long LOST_ENTRIES = 1_000_000_000;
+
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final NodeConfig config;
@@ -181,8 +185,12 @@ final class Engine implements ReplicaInternals {
                 fetcher,
                 machine,
                 new Replica.Workers(loop, applier, this::complete),
-                new Replica.Options(lines, database.map(NodeDatabase::state)));
-        directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
+                new Replica.Options(lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex));
+        if (directory.filter(DataDirectory::needsAllVotes).isPresent()) {
+            replica.recovered(LOST_ENTRIES);
+        } else {
+            directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
+        }
         replica.limitPriority(drain.priorityLimit());
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
         founding.start(replica);
@@ -194,6 +202,11 @@ final class Engine implements ReplicaInternals {
         first[0] = monitor;
         publish(monitor, replica.status());
         loop.start(replica);
+    }
+
+    /** See {@link Replica#logTimeMillis}. */
+    long logTimeMillis() {
+        return replica.logTimeMillis();
     }
 
     private void halted(Throwable cause) {

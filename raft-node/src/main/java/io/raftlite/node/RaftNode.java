@@ -167,7 +167,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
         BackupTrial trial = new BackupTrial(
                 machine, this.machine.restorable(), database, engine.applier(), lifecycle::isStopping, this::haltWith);
-        this.backups = new NodeBackups(this, birth, calls, machine, this.machine, database, trial);
+        this.backups =
+                new NodeBackups(this, birth, calls, machine, this.machine, database, trial, engine::logTimeMillis);
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = machine instanceof Catalog ? Optional.empty() : host.backupSchedule(config);
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);
@@ -380,7 +381,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      * applied at most once, because it is retried only while it is certain that nothing happened.
      *
      * <p>{@link RaftException.Rejected} with the reason {@code ALREADY_SEEN} means that it was applied before, and that
-     * its result is no longer stored.
+     * its result is no longer stored. {@code RESTORED} means that it was applied before a restore, which may have undone it.
      */
     public CompletableFuture<Applied> submit(ByteBuffer command, Origin origin) {
         return calls.submit(requireNonNull(command, "command"), requireNonNull(origin, "origin"));

@@ -107,7 +107,7 @@ final class LogMutants {
                         "a command overtakes one that waits with a key",
                         "replica/SubmissionQueue.java",
                         "if (canDecide && isOpen()) {",
-                        "if (canDecide && !raft.isFounding()) {",
+                        "if (canDecide && !raft.defersProposals()) {",
                         "order of commands"),
                 simulated(
                         "sessions are no part of a snapshot",

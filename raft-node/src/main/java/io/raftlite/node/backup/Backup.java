@@ -15,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.regex.Matcher;
@@ -33,15 +35,24 @@ import org.jspecify.annotations.Nullable;
  *   u32      format, 1
  *   u16      length of the cluster's name, the name in UTF-8
  *   u16      length of the origin, the origin in UTF-8: the cluster's id, then " log=" and the identity of its log if
- *            that is known, " time=" and the time in ISO 8601, " index=" and the last index in the content
+ *            that is known, " time=" and the time in ISO 8601, " logTime=" and the log time in milliseconds,
+ *            " index=" and the last index in the content
  *   content  chunks, each a u32 length above 0 and so many bytes; a length of 0 ends it
  *   u32      CRC32C of everything before
  * </pre>
  *
- * <p>Release 1.0 wrote only the cluster's id as the origin. Release 1.1 added the index, and expects it at the end. All
+ * <p>Release 1.0 wrote only the cluster's id as the origin. Release 1.1 added the index, and expects it at the end.
+ * Release 1.3 added the log time. All
  * numbers are big-endian. Sessions and members are not included: they belong to the original cluster.
  */
 public record Backup(String clusterName, String origin, Snapshot content) {
+    /**
+     * How far above a backup another log continues. The old log has given out later indexes as fencing tokens too, and a backup of
+     * release 1.0 has no index. This is four months of 100,000 commands a second.
+     */
+    private static final long INDEX_GAP = 1_000_000_000_000L;
+
+    private static final Duration MAX_COPY_DELAY = Duration.ofHours(1);
     private static final byte[] MAGIC = "RAFTBACK".getBytes(StandardCharsets.US_ASCII);
     private static final int FORMAT = 1;
     private static final int CHUNK_BYTES = 64 << 10;
@@ -70,20 +81,54 @@ public record Backup(String clusterName, String origin, Snapshot content) {
             return number("index");
         }
 
-        long number(String field) {
-            Matcher value = Pattern.compile(" " + field + "=(\\S+)").matcher(origin);
+        /** Returns the log time at {@link #index}; 0 if it is unknown. */
+        public long logTimeMillis() {
+            return number("logTime");
+        }
+
+        /** Returns the index above which another log continues with this backup. */
+        public long resumeIndex() {
+            return index() + INDEX_GAP;
+        }
+
+        /**
+         * Returns the log time at which another log continues with this backup. A database is copied after the header is made, so
+         * it may have later commands. Their time is covered by that which has really passed since, so no deadline comes early.
+         */
+        public long resumeTimeMillis(Instant now) {
+            long passedMillis;
             try {
-                return value.find() ? Long.parseLong(value.group(1)) : 0;
-            } catch (NumberFormatException damaged) {
+                passedMillis =
+                        Duration.between(Instant.parse(field("time")), now).toMillis();
+            } catch (DateTimeParseException unknown) {
+                passedMillis = 0;
+            }
+            return logTimeMillis() + Math.max(0, Math.min(passedMillis, MAX_COPY_DELAY.toMillis()));
+        }
+
+        private long number(String name) {
+            try {
+                return Long.parseLong(field(name));
+            } catch (NumberFormatException unknown) {
                 return 0;
             }
         }
+
+        private String field(String name) {
+            Matcher value = Pattern.compile(" " + name + "=(\\S+)").matcher(origin);
+            return value.find() ? value.group(1) : "";
+        }
+    }
+
+    /** Like {@link #origin(String, long, Instant, long, long)}, without a log time. */
+    public static String origin(String cluster, long logId, Instant time, long index) {
+        return origin(cluster, logId, time, 0, index);
     }
 
     /** Returns the origin text for the state of a cluster at {@code index}; {@code logId} is 0 if it is unknown. */
-    public static String origin(String cluster, long logId, Instant time, long index) {
+    public static String origin(String cluster, long logId, Instant time, long logTimeMillis, long index) {
         return cluster + (logId == 0 ? "" : " log=" + logId) + " time=" + time.truncatedTo(ChronoUnit.SECONDS)
-                + " index=" + index;
+                + (logTimeMillis == 0 ? "" : " logTime=" + logTimeMillis) + " index=" + index;
     }
 
     /** Writes the whole file, and releases the content. */

@@ -24,12 +24,6 @@ import java.util.Optional;
  */
 public record InitialBackup(Path file, Backup.Header header, String fingerprint) {
 
-    /**
-     * How far above the backup's index the log begins. The old cluster has issued indexes and terms after the backup, as fencing
-     * tokens too, and a backup of release 1.0 has no index. This is four months of 100,000 commands a second.
-     */
-    public static final long INDEX_GAP = 1_000_000_000_000L;
-
     /** @throws IOException saying why, if the file is not a whole backup */
     public static InitialBackup read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -49,12 +43,12 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
 
     /** Returns the index before the first entry of the log. */
     public long baseIndex() {
-        return header.index() + INDEX_GAP;
+        return header.resumeIndex();
     }
 
     /** Returns the log time at which the log begins. */
     public long timeMillis() {
-        return header.number("logTime");
+        return header.logTimeMillis();
     }
 
     /**

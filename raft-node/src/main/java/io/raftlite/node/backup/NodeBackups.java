@@ -1,6 +1,8 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.Member;
 import io.raftlite.RaftException;
+import io.raftlite.Status;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.RestorableMachine.Completion;
@@ -28,13 +30,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import okio.HashingSink;
 import okio.Okio;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects the backups of a running node with its cluster and its state machine. */
 public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private record StateAt(long index, Snapshot state) {}
 
+    private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
     private final ServedNode node;
@@ -45,6 +51,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final RestorableMachine restorable;
     private final Optional<NodeDatabase> database;
     private final BackupTrial trial;
+    private final LongSupplier logTimeMillis;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
 
     /** @param applicationCalls the calls of the application, which wait longer for a leader than those of clients */
@@ -55,7 +62,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             StateMachine application,
             NodeStateMachine machine,
             Optional<NodeDatabase> database,
-            BackupTrial trial) {
+            BackupTrial trial,
+            LongSupplier logTimeMillis) {
+        this.logTimeMillis = logTimeMillis;
         this.trial = trial;
         this.database = database;
         this.node = node;
@@ -77,7 +86,8 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     @Override
     public CompletableFuture<Backups.Captured> capture() {
         return capture(node.calls()).thenApply(at -> {
-            String origin = Backup.origin(birth.cluster(), node.status().logId(), Instant.now(), at.index);
+            String origin = Backup.origin(
+                    birth.cluster(), node.status().logId(), Instant.now(), logTimeMillis.getAsLong(), at.index);
             return new Backups.Captured(at.index, new Backup(clusterName(), origin, at.state));
         });
     }
@@ -176,9 +186,42 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
         trial.run(file);
         long exactBytes = Backup.contentBytes(file);
+        Backup.Header header = Backup.header(file);
+        continueAbove(header, header.resumeTimeMillis(Instant.now()));
         try (InputStream content = Backup.content(file)) {
             return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
         }
+    }
+
+    /**
+     * Makes the log continue above the indexes of a backup from another log, and at {@code timeMillis} or later. Call it after all
+     * checks, and before the first command of the restore. Blocks.
+     */
+    public void continueAbove(Backup.Header backup, long timeMillis) throws IOException {
+        Status status = node.status();
+        if (backup.logId() != 0 && backup.logId() == status.logId()) {
+            return;
+        }
+        Optional<Member> old = status.configuration().members().stream()
+                .filter(member -> !member.id().equals(status.self()) && cannotJump(member))
+                .findFirst();
+        if (old.isPresent()) {
+            logger.warn(
+                    "{} [STATE] restores a backup without raising index and log time above it, because a member runs a release"
+                            + " before 1.3 member={}",
+                    node.name(status.self()),
+                    node.name(old.get().id()));
+        } else {
+            Backups.awaitPreparation(applicationCalls.jump(backup.resumeIndex(), timeMillis));
+        }
+    }
+
+    /** A member that does not respond prevents no jump: it gets the leader's snapshot when it is back. */
+    private boolean cannotJump(Member member) {
+        return node.peers()
+                .tryStatus(member.address(), MAX_WAIT)
+                .filter(report -> report.text("version").matches("(1\\.[012]\\..*)?"))
+                .isPresent();
     }
 
     /**

@@ -103,6 +103,15 @@ public final class RestorableMachine implements StateMachine, MachineReport {
         return Optional.ofNullable(completion).filter(last -> last.restore == restore);
     }
 
+    /** Returns the index at which this member has last applied a restore; 0 if it has not. Called on the applier's thread. */
+    public long restoreIndex() {
+        if (machine instanceof SelfRestoringMachine own) {
+            return own.restoreIndex();
+        }
+        Completion last = completion;
+        return last != null && last.refusal.isEmpty() ? last.index : 0;
+    }
+
     /** Returns the flag that is set when a restore ends: the log and the latest snapshot still hold its chunks. */
     AtomicBoolean needsSnapshot() {
         return needsSnapshot;

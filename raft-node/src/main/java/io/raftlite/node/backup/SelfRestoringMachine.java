@@ -33,4 +33,7 @@ public interface SelfRestoringMachine {
      * @throws IOException if every member refuses the content; the state is unchanged then
      */
     void replace(long index, Supplier<InputStream> content) throws IOException;
+
+    /** Returns the index at which this machine has last applied a restore; 0 if it has not. Called on the thread of {@code apply}. */
+    long restoreIndex();
 }

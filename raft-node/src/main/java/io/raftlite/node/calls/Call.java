@@ -1,6 +1,7 @@
 package io.raftlite.node.calls;
 
 import io.raftlite.ConfigurationChange;
+import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -95,6 +96,24 @@ public sealed interface Call {
         @Override
         public void execute(Replica replica, CompletableFuture<Applied> result) {
             replica.transferLeadership(target, result);
+        }
+    }
+
+    /** Makes the log continue above an index and a time. A leader before release 1.3 does not know this call. */
+    record Jump(long index, long timeMillis) implements Call {
+        public Jump {
+            EntryId.requireInRange("index", index);
+            EntryId.requireInRange("log time", timeMillis);
+        }
+
+        @Override
+        public void execute(Replica replica, CompletableFuture<Applied> result) {
+            replica.jump(index, timeMillis, result);
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return true;
         }
     }
 

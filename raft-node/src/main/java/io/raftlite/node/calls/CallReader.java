@@ -30,6 +30,7 @@ import java.util.function.Function;
  *            u64 sequence, u64 seen, its bytes         5 transfer leadership: id of the target, empty for any
  *          2 a command with a key: text key, its bytes
  *          6 a command with a key of a client: u64 owner, text key, its bytes
+ *          7 jump to a higher index and time: u64 index, u64 log time
  *   result 0 done, 1 done before: u64 index, u64 term, result
  *          2 not the leader: id of the leader, empty if it is not known
  *          3 overloaded, 5 outcome unknown, 6 node stopped: message
@@ -54,6 +55,7 @@ public final class CallReader {
     static final int CHANGE = 4;
     static final int TRANSFER = 5;
     static final int OWNED_KEY = 6;
+    static final int JUMP = 7;
 
     static final int DONE = 0;
     static final int REPLAYED = 1;
@@ -62,6 +64,9 @@ public final class CallReader {
     static final int REJECTED = 4;
     static final int OUTCOME_UNKNOWN = 5;
     static final int NODE_STOPPED = 6;
+
+    /** Precedes a reason that nodes before release 1.3 do not know: they would fail on it, and with it on the whole response. */
+    static final String NEW_REASON = Rejected.Reason.CONFLICT + " =";
 
     static final int ADD_VOTER = 0;
     static final int ADD_LEARNER = 1;
@@ -144,6 +149,7 @@ public final class CallReader {
             }
             case REGISTER -> new Call.Register(frame.hasRemaining() ? frame.getLong() : SessionOwners.ANYBODY);
             case CHANGE -> new Call.Change(change(frame));
+            case JUMP -> new Call.Jump(frame.getLong(), frame.getLong());
             case TRANSFER -> new Call.Transfer(new NodeId(rest(frame)));
             default -> throw new IllegalArgumentException("its kind " + kind + " is unknown");
         };
@@ -196,6 +202,9 @@ public final class CallReader {
     }
 
     private static Rejected rejected(String text) {
+        if (text.startsWith(NEW_REASON)) {
+            return rejected(text.substring(NEW_REASON.length()));
+        }
         int space = text.indexOf(' ');
         if (space < 0) {
             throw new IllegalArgumentException("it has no reason");

@@ -48,6 +48,8 @@ public final class CallWriter {
             change.steps().forEach(step -> step(out, step));
         } else if (call instanceof Call.Transfer transfer) {
             out.writeByte(CallReader.TRANSFER).writeUtf8(transfer.target().value());
+        } else if (call instanceof Call.Jump jump) {
+            out.writeByte(CallReader.JUMP).writeLong(jump.index()).writeLong(jump.timeMillis());
         } else {
             throw new IllegalArgumentException("no other node executes " + call);
         }
@@ -111,7 +113,9 @@ public final class CallWriter {
         } else if (failure instanceof RaftException.Overloaded) {
             out.writeByte(CallReader.OVERLOADED).writeUtf8(message);
         } else if (failure instanceof RaftException.Rejected rejected) {
-            out.writeByte(CallReader.REJECTED).writeUtf8(rejected.reason() + " " + message);
+            boolean isNew = rejected.reason() == RaftException.Rejected.Reason.RESTORED;
+            out.writeByte(CallReader.REJECTED)
+                    .writeUtf8((isNew ? CallReader.NEW_REASON : "") + rejected.reason() + " " + message);
         } else if (failure instanceof RaftException.NodeStopped) {
             out.writeByte(CallReader.NODE_STOPPED).writeUtf8(message);
         } else {

@@ -271,6 +271,11 @@ public final class Calls implements AutoCloseable {
         return transfer;
     }
 
+    /** Makes the log continue above {@code index}, and at {@code timeMillis} or later. */
+    public CompletableFuture<Applied> jump(long index, long timeMillis) {
+        return call(others, new Call.Jump(index, timeMillis), false);
+    }
+
     /** Opens a session that no client with a token can use. */
     public CompletableFuture<Applied> register() {
         return call(others, new Call.Register(SessionOwners.PROGRAM), false);

@@ -139,8 +139,9 @@ final class PendingCall {
     }
 
     private Optional<RaftException> rejected(Rejected reason) {
-        if (reason.reason() == Rejected.Reason.ALREADY_SEEN) {
-            // This is the only rejection of a command that was applied. An application that leaves the numbers to its
+        if (reason.reason() == Rejected.Reason.ALREADY_SEEN || reason.reason() == Rejected.Reason.RESTORED) {
+            // These are the only rejections of a command that was applied. An application that leaves the numbers to
+            // its
             // node does not know them, and takes a rejection for the promise that nothing happened.
             return Optional.of(isOnce ? new RaftException.OutcomeUnknown(String.valueOf(reason.getMessage())) : reason);
         }

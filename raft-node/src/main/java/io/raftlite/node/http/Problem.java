@@ -50,6 +50,11 @@ public enum Problem {
             "The result was given before and is no longer stored",
             "number commands upwards, and do not repeat one whose result has arrived",
             Outcome.APPLIED),
+    RESTORED(
+            409,
+            "The command is from before a restore",
+            "read the state; if the backup did not have the effect of the command, send it with a new key or number",
+            Outcome.UNKNOWN),
     NOT_EMPTY(409, "The store already has data", "restore into a new cluster, or replace the data with --force"),
     WRONG_CLUSTER(
             409,
@@ -255,6 +260,7 @@ public enum Problem {
             case UNSAFE -> UNSAFE;
             case SESSION_EXPIRED -> SESSION_EXPIRED;
             case ALREADY_SEEN -> ALREADY_SEEN;
+            case RESTORED -> RESTORED;
         };
     }
 }

@@ -416,6 +416,11 @@ public final class KeyValueMachine implements StateMachine {
         changes.replaced(index);
     }
 
+    /** Returns the index at which this machine has last applied a restore; 0 if it has not. */
+    public long restoreIndex() {
+        return keys.restoreIndex();
+    }
+
     /** Applies the last command of a {@link StoreReplacement}, which also drops an open load. */
     void replace(long index, Supplier<InputStream> content) throws IOException {
         load = Load.State.none();

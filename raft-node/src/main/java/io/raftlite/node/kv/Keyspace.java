@@ -16,6 +16,7 @@ final class Keyspace {
     private final ChangeListener changes;
     private CopyOnWriteTree<String, Value> values = Value.tree();
     private Leases leases = new Leases();
+    private long restoreIndex;
 
     Keyspace(ChangeListener changes) {
         this.changes = changes;
@@ -161,12 +162,14 @@ final class Keyspace {
         open.from(1L).forEachRemaining(lease -> leases.put(lease.value()));
         report(walk(values), walk(other), index, false);
         values = other;
+        restoreIndex = index;
     }
 
     /** Replaces the keys without a lease by those of a backup. A key that the backup has too loses its lease. */
     void replaceBesideLeases(CopyOnWriteTree<String, Value> other, long index) {
         report(walk(values), walk(other), index, true);
         keepLeased(other);
+        restoreIndex = index;
     }
 
     /**
@@ -180,6 +183,12 @@ final class Keyspace {
         CopyOnWriteTree<String, Value> other = Value.tree();
         other.fill(count, read);
         keepLeased(other);
+        restoreIndex = index;
+    }
+
+    /** Returns the index at which a backup has last replaced the keys of this object; 0 if none has. */
+    long restoreIndex() {
+        return restoreIndex;
     }
 
     private void keepLeased(CopyOnWriteTree<String, Value> other) {

@@ -446,6 +446,11 @@ public final class DataDirectory implements AutoCloseable {
         return identity.current();
     }
 
+    /** Returns whether the cluster was recovered from a lost quorum, so that its first election needs every survivor. */
+    public boolean needsAllVotes() {
+        return identity.recovery().filter(QuorumRecovery::needsAllVotes).isPresent();
+    }
+
     /** Returns the random number that was chosen when this directory was created. */
     public long incarnation() {
         return identity.incarnation();

@@ -157,8 +157,10 @@ final class LogRecovery {
         if (!recovery.replaces(base.configuration())) {
             return base;
         }
+        // The core knows by the index 0 that no leader has appended this configuration yet.
+        long configurationIndex = recovery.needsAllVotes() ? 0 : base.configurationIndex();
         SnapshotMeta forced =
-                new SnapshotMeta(base.last(), base.timeMillis(), base.configurationIndex(), recovery.configuration());
+                new SnapshotMeta(base.last(), base.timeMillis(), configurationIndex, recovery.configuration());
         if (base.index() > 0) {
             snapshots.save(forced, out -> {
                 try (InputStream content = snapshots.open(base)) {

@@ -18,11 +18,16 @@ import java.util.regex.Pattern;
  * @param configuration the remaining members, with the number of recoveries so far; it replaces every configuration
  *     with fewer
  * @param audit a line for each recovery, with the state before it
+ * @param needsAllVotes whether the first election needs all survivors, and its winner jumps; false if a release before 1.3 has
+ *     made the recovery, because its first leader has left no trace by which the survivors could tell that it is over
  */
-record QuorumRecovery(String cluster, Configuration configuration, List<String> audit) {
+record QuorumRecovery(String cluster, Configuration configuration, List<String> audit, boolean needsAllVotes) {
     private static final Pattern LAST = Pattern.compile("last-index=(\\d+) last-term=(\\d+)");
 
-    /** More entries than a follower can lag behind if it was connected until the quorum was lost. */
+    private static final String ELECTION = "first-election";
+    private static final String ALL = "all";
+
+    /** How many no-ops follow a recovery of an earlier release. */
     private static final long LOST_ENTRIES = 100_000;
 
     private static final long LOST_TERMS = 1_000;
@@ -31,9 +36,16 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
         audit = List.copyOf(audit);
     }
 
+    QuorumRecovery(String cluster, Configuration configuration, List<String> audit) {
+        this(cluster, configuration, audit, true);
+    }
+
     void encode(Map<String, Object> values) {
         values.put("recoveries", configuration.recoveries());
         values.put("recovered-cluster", cluster);
+        if (needsAllVotes) {
+            values.put(ELECTION, ALL);
+        }
         int number = 0;
         for (Member member : configuration.members()) {
             number++;
@@ -64,7 +76,8 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
         }
         long recoveries = Long.parseLong(values.getOrDefault("recoveries", "0"));
         Configuration configuration = new Configuration(members, List.of(), recoveries);
-        return Optional.of(new QuorumRecovery(values.getOrDefault("recovered-cluster", ""), configuration, audit));
+        return Optional.of(new QuorumRecovery(
+                values.getOrDefault("recovered-cluster", ""), configuration, audit, ALL.equals(values.get(ELECTION))));
     }
 
     /**

@@ -199,6 +199,11 @@ final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMa
         return StoreRestore.initialState(file, capacity);
     }
 
+    @Override
+    public long restoreIndex() {
+        return machine.restoreIndex();
+    }
+
     /** Restores a backup. Its keys get new versions from this log, and leased keys stay. */
     @Override
     public long restore(Path file) throws IOException {

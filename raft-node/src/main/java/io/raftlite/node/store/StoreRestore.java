@@ -48,6 +48,8 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
             size = StoreReplacement.measure(content);
         }
         StoreCapacity capacity = machine.capacity();
+        // The time stays: a backup has no TTLs, and the keys that have one would expire early.
+        machine.backups().continueAbove(Backup.header(file), 0);
         try (InputStream content = Backup.content(file)) {
             if (size.bytes() <= capacity.limitBytes() - capacity.heldBytes() && !capacity.isFull()) {
                 return of(content, onlyIfEmpty ? Load::endIfEmpty : Load::endBesideLeases, loads);

@@ -1,0 +1,60 @@
+package io.raftlite.replica;
+
+import io.raftlite.EntryId;
+import io.raftlite.RaftException;
+import io.raftlite.RaftException.Rejected;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * The command that has last replaced the whole state with a backup. The stored result of an earlier command may describe an effect
+ * that is gone, so a repetition of that command is refused.
+ *
+ * <p>It is not applied again: the backup may have its effect, and members of earlier releases would not apply it. So this changes
+ * only responses, never the state.
+ */
+record LastRestore(long index, long timeMillis) {
+    static final LastRestore NONE = new LastRestore(0, 0);
+
+    private static final int BYTES = 2 * Long.BYTES;
+
+    /** Throws {@link Rejected} if a command was applied before this restore. */
+    void requireAfter(EntryId command) {
+        if (command.index() < index) {
+            throw refusal();
+        }
+    }
+
+    /**
+     * Returns the refusal for a repeated command without a stored result. {@link RecentKeys} says that it was applied, but not at
+     * which index, so that is doubtful for as long as it remembers keys from before this restore.
+     */
+    RaftException correct(RaftException refusal, long nowMillis) {
+        boolean mayBeUndone = index > 0
+                && nowMillis - timeMillis <= RecentKeys.LONGEST_MILLIS
+                && refusal instanceof Rejected rejected
+                && rejected.reason() == Rejected.Reason.ALREADY_SEEN;
+        return mayBeUndone ? refusal() : refusal;
+    }
+
+    private Rejected refusal() {
+        return new Rejected(
+                Rejected.Reason.RESTORED,
+                "this command was applied before, but the restore at index " + index
+                        + " may have undone it; it was not applied" + " again");
+    }
+
+    /** Returns u64 index and u64 log time; nothing for {@link #NONE}. */
+    ByteBuffer encode() {
+        return index == 0
+                ? ByteBuffer.allocate(0)
+                : ByteBuffer.allocate(BYTES).putLong(index).putLong(timeMillis).flip();
+    }
+
+    static LastRestore decode(ByteBuffer bytes) throws IOException {
+        if (bytes.remaining() != BYTES) {
+            throw new IOException("the record of the last restore has the invalid length " + bytes.remaining());
+        }
+        return new LastRestore(bytes.getLong(), bytes.getLong());
+    }
+}
