@@ -29,12 +29,9 @@ final class BrokenMachineFault {
 
     /** Returns whether the leader has applied a command; without one, the new server's state machine could not fail. */
     private static boolean hasApplied(Simulation world, SimServer leader) {
-        for (long index = leader.status().appliedIndex(); index > 0; index--) {
-            if (world.committedLog().command(index).isPresent()) {
-                return true;
-            }
-        }
-        return false;
+        CommittedLog log = world.committedLog();
+        return log.between(0, leader.status().appliedIndex() + 1).stream()
+                .anyMatch(index -> log.command(index).isPresent());
     }
 
     /** Restarts the process whenever it has halted, as an operating system would. */

@@ -8,11 +8,10 @@ import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,7 +26,11 @@ final class CommittedLog {
     private record Committed(
             Entry entry, long observedTerm, Optional<ByteBuffer> command, Optional<ByteBuffer> result, int state) {}
 
-    private final List<Committed> committed = new ArrayList<>();
+    private static final long NEVER_OBSERVED = Long.MAX_VALUE;
+
+    /** The entries by index. A jump leaves a gap, whose end is here as a no-op that no server has written. */
+    private final TreeMap<Long, Committed> committed = new TreeMap<>();
+
     private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
     private final SessionModel sessions = new SessionModel();
     private final StateMachine machine;
@@ -72,7 +75,36 @@ final class CommittedLog {
         Optional<ByteBuffer> result =
                 command.map(bytes -> copy(machine.apply(entry.index(), entry.timeMillis(), bytes.duplicate())));
         int state = command.isPresent() ? state(machine) : stateAt(entry.index() - 1);
-        committed.add(new Committed(entry, observedTerm, command, result, state));
+        committed.put(entry.index(), new Committed(entry, observedTerm, command, result, state));
+        if (announcesJump(entry)) {
+            EntryId target = new EntryId(entry.payload().getLong(2 * Long.BYTES), entry.term());
+            Entry end = Entry.of(target, entry.timeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0));
+            committed.put(
+                    target.index(), new Committed(end, NEVER_OBSERVED, Optional.empty(), Optional.empty(), state));
+        }
+    }
+
+    /** Returns whether an entry announces a jump of the log, or repeats that. */
+    static boolean announcesJump(Entry entry) {
+        return entry.type() == Entry.Type.NO_OP && entry.payload().hasRemaining();
+    }
+
+    /** Returns whether an index is the end of a jump. */
+    boolean isJumpTarget(long index) {
+        return index > 0 && at(index).observedTerm == NEVER_OBSERVED;
+    }
+
+    /** Returns the indexes of the entries between two indexes, without these. */
+    Set<Long> between(long after, long before) {
+        return committed.subMap(after, false, before, false).keySet();
+    }
+
+    private Committed at(long index) {
+        Committed found = committed.get(index);
+        if (found == null) {
+            throw new SimulationException("index " + index + " is used, although the log has jumped over it");
+        }
+        return found;
     }
 
     /** Copies a result, because a state machine may reuse its buffer. */
@@ -81,15 +113,15 @@ final class CommittedLog {
     }
 
     long lastIndex() {
-        return committed.size();
+        return committed.isEmpty() ? 0 : committed.lastKey();
     }
 
     Entry entry(long index) {
-        return committed.get((int) index - 1).entry;
+        return at(index).entry;
     }
 
     Optional<ByteBuffer> command(long index) {
-        return committed.get((int) index - 1).command;
+        return at(index).command;
     }
 
     /** Returns the command at an index as readable text. */
@@ -100,18 +132,18 @@ final class CommittedLog {
     }
 
     Optional<ByteBuffer> result(long index) {
-        return committed.get((int) index - 1).result;
+        return at(index).result;
     }
 
     private int stateAt(long index) {
-        return index == 0 ? firstState : committed.get((int) index - 1).state;
+        return index == 0 ? firstState : at(index).state;
     }
 
     /** Returns the last entry that was seen to be committed in a term before {@code term}. */
     Optional<EntryId> lastBefore(long term) {
-        for (int i = committed.size() - 1; i >= 0; i--) {
-            if (committed.get(i).observedTerm < term) {
-                return Optional.of(committed.get(i).entry.id());
+        for (Committed one : committed.descendingMap().values()) {
+            if (one.observedTerm < term) {
+                return Optional.of(one.entry.id());
             }
         }
         return Optional.empty();

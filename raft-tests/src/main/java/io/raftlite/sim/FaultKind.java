@@ -26,6 +26,7 @@ enum FaultKind {
     CAMPAIGN("campaign", ProcessFaults::campaign),
     TRANSFER("transfer", ProcessFaults::transfer),
     PRIORITY("change a priority", ProcessFaults::changePriority),
+    JUMP("jump to a higher index", ProcessFaults::jump),
     HOLD_DISK("hold a disk", DiskFaults::hold),
     SLOW_DISK("slow a disk", DiskFaults::slow),
     FAIL_FSYNC("fail a flush", DiskFaults::failFsync),

@@ -77,6 +77,18 @@ final class ProcessFaults {
         });
     }
 
+    /** Makes the log jump, as before a restore. Often its leader fails in the middle, so that another one must finish the jump. */
+    static void jump(FaultContext fault) {
+        fault.leader().ifPresent(leader -> leader.jump(leader.status().lastIndex() + 100));
+        long delayNanos = fault.random().between(0, 20 * FaultContext.MILLI);
+        switch ((int) fault.random().between(0, 3)) {
+            case 0 -> fault.in(delayNanos, () -> crashLeader(fault));
+            case 1 -> fault.in(delayNanos, () -> NetworkFaults.isolateLeader(fault));
+            case 2 -> fault.in(delayNanos, () -> transfer(fault));
+            default -> {}
+        }
+    }
+
     /** Restarts a server with another election priority. */
     static void changePriority(FaultContext fault) {
         SimServer server = fault.any();

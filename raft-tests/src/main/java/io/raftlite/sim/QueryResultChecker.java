@@ -25,7 +25,9 @@ final class QueryResultChecker {
 
     /** Repeats the queries on a new machine, to which the committed commands are applied one by one. */
     void verify(StateMachine machine, CommittedLog committedLog) {
-        for (long index = 0; index <= committedLog.lastIndex(); index++) {
+        List<Long> indexes = new ArrayList<>(List.of(0L));
+        indexes.addAll(committedLog.between(0, Long.MAX_VALUE));
+        for (long index : indexes) {
             if (index > 0) {
                 apply(machine, committedLog.entry(index), committedLog.command(index));
             }

@@ -230,7 +230,10 @@ final class SafetyChecker implements Observer {
     private void requireLogTime(Entry entry) {
         long before =
                 entry.index() == 1 ? 0 : committedLog.entry(entry.index() - 1).timeMillis();
-        boolean isFirst = entry.type() == Entry.Type.NO_OP;
+        boolean isFirst = entry.type() == Entry.Type.NO_OP
+                && !CommittedLog.announcesJump(entry)
+                && !committedLog.isJumpTarget(entry.index() - 1)
+                && (entry.index() == 1 || committedLog.entry(entry.index() - 1).term() < entry.term());
         require(
                 isFirst ? entry.timeMillis() == before : entry.timeMillis() >= before,
                 () -> "log time continues from the last entry: " + entry.id() + " has " + entry.timeMillis()
@@ -290,8 +293,7 @@ final class SafetyChecker implements Observer {
         require(
                 index <= committedLog.lastIndex(),
                 () -> server.id() + " applied index " + index + ", which is not committed");
-        for (long i = before + 1; i < index; i++) {
-            long skipped = i;
+        for (long skipped : committedLog.between(before, index)) {
             require(
                     committedLog.command(skipped).isEmpty(),
                     () -> server.id() + " did not apply the command at index " + skipped);

@@ -258,6 +258,12 @@ public final class SimServer {
         return result;
     }
 
+    /** Requests a jump of the log above {@code index} from this server. */
+    void jump(long index) {
+        CompletableFuture<Applied> result = request();
+        perform(process -> process.jump(index, 0, result), () -> id + " is to jump above index " + index, 19);
+    }
+
     /** Requests a snapshot from this server. */
     public CompletableFuture<Applied> takeSnapshot() {
         CompletableFuture<Applied> result = request();

@@ -437,7 +437,7 @@ public final class Simulation {
         return observers;
     }
 
-    /** Returns the number of committed entries. */
+    /** Returns the last committed index. */
     public long committed() {
         return committedLog.lastIndex();
     }

@@ -27,7 +27,7 @@ final class TwoLogsChecker implements Observer {
     /** Begins with what a simulation has committed so far, and follows it from now on. */
     void follow(Simulation world) {
         CommittedLog log = world.committedLog();
-        for (long index = 1; index <= log.lastIndex(); index++) {
+        for (long index : log.between(0, Long.MAX_VALUE)) {
             committed.put(new Position(log.configuration().logId(), index), log.entry(index));
         }
         world.observers().add(this);
