@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Json;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -114,6 +115,10 @@ final class BackupClient {
             } catch (IOException unwritten) {
                 throw new UncheckedIOException(unwritten);
             }
+        }
+        if (bytes < totalBytes) {
+            // The size in a late response is unknown to proxies, and to the HTTP client.
+            throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
         }
         sha256 = hashed.hash().hex();
     }

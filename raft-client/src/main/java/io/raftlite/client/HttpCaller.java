@@ -333,9 +333,11 @@ final class HttpCaller implements AutoCloseable {
     }
 
     /** Prepares the call of a {@link StreamingCall}: a POST, or a GET if there is no body. Only each write has a timeout. */
-    Call prepareTransfer(URI node, String path, @Nullable RequestBody body) {
-        Request request =
-                request(node, path).method(body == null ? "GET" : "POST", body).build();
+    Call prepareTransfer(URI node, String path, @Nullable RequestBody body, Duration keepAlive) {
+        Request request = request(node, path)
+                .header("Raft-Keep-Alive", String.valueOf(keepAlive.toMillis()))
+                .method(body == null ? "GET" : "POST", body)
+                .build();
         return client.newBuilder().writeTimeout(timeout).build().newCall(request);
     }
 

@@ -7,6 +7,7 @@ import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -17,19 +18,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import okhttp3.Call;
 import okhttp3.MediaType;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okhttp3.ResponseBody;
 import okio.BufferedSink;
 import okio.BufferedSource;
 import okio.Okio;
 import okio.Source;
 
 /**
- * One request that uploads or downloads a backup. The node sends nothing while it copies or restores the data, which takes as
- * long as the data is large. So the timeout for the response begins again whenever the status of the node shows such work.
+ * One request that uploads or downloads a backup. The node has no response while it copies or restores the data, which takes as
+ * long as the data is large. Meanwhile it sends line feeds, so that no proxy closes the connection; one of release 1.2 sends
+ * nothing. The timeout for the response begins again with each line feed, and whenever the status of the node shows such work.
  */
 final class StreamingCall {
     private static final Duration MAX_POLL = Duration.ofMillis(500);
@@ -39,6 +43,10 @@ final class StreamingCall {
     private static final Duration OLD_RESTORE_TIMEOUT = Duration.ofMinutes(10);
 
     private static final int PART_BYTES = 1 << 16;
+
+    private static final String LATE = "application/vnd.raft-lite.late";
+    private static final int MAX_LINE_BYTES = 8 << 10;
+    private static final int MAX_HEADERS = 32;
 
     /** Receives the body of a response. */
     interface Sink {
@@ -50,6 +58,7 @@ final class StreamingCall {
     private final URI node;
     private final Consumer<Progress> progress;
 
+    private final AtomicBoolean hasLineFeed = new AtomicBoolean();
     private volatile long sentBytes;
     private long uploadBytes;
     private URI polled;
@@ -63,7 +72,7 @@ final class StreamingCall {
 
     /** Passes the body of the response to {@code sink}, or returns the refusal. */
     Optional<NodeResponse> download(String path, Sink sink) throws HttpFailure {
-        Call call = cluster.caller().prepareTransfer(node, path, null);
+        Call call = cluster.caller().prepareTransfer(node, path, null, poll(cluster.timeout()));
         try (Response response = await(call, cluster.timeout(), Duration.ZERO)) {
             if (response.isSuccessful()) {
                 sink.take(response.body().source(), Math.max(0, response.body().contentLength()));
@@ -80,9 +89,9 @@ final class StreamingCall {
         uploadBytes = sizeBytes;
         // A group that is being created has no status yet. Every group shows the transfers of its process.
         polled = path.startsWith(GroupChanges.RESTORE) ? Endpoint.group(node, "_catalog") : node;
-        Call call = cluster.caller().prepareTransfer(node, path, body(file));
         Duration timeout =
                 cluster.timeout().compareTo(MIN_RESTORE_TIMEOUT) < 0 ? MIN_RESTORE_TIMEOUT : cluster.timeout();
+        Call call = cluster.caller().prepareTransfer(node, path, body(file), poll(timeout));
         try (Response response = await(call, timeout, OLD_RESTORE_TIMEOUT)) {
             return cluster.caller().read(node, response);
         } catch (IOException cause) {
@@ -116,11 +125,15 @@ final class StreamingCall {
         };
     }
 
+    private static Duration poll(Duration timeout) {
+        return Durations.min(MAX_POLL, timeout.dividedBy(4));
+    }
+
     /** @param oldTimeout how long a node of release 1.1 counts as working */
     private Response await(Call call, Duration timeout, Duration oldTimeout) throws IOException {
         CompletableFuture<Response> response = new CompletableFuture<>();
         cluster.caller().execute(() -> execute(call, response));
-        long pollNanos = Durations.min(MAX_POLL, timeout.dividedBy(4)).toNanos();
+        long pollNanos = poll(timeout).toNanos();
         Deadline deadline = Deadline.in(timeout);
         Deadline oldDeadline = Deadline.in(oldTimeout);
         CompletableFuture<JsonObject> status = CompletableFuture.completedFuture(new JsonObject());
@@ -131,6 +144,9 @@ final class StreamingCall {
                     return response.get(pollNanos, TimeUnit.NANOSECONDS);
                 } catch (TimeoutException notYet) {
                     // The node may still be working.
+                }
+                if (hasLineFeed.getAndSet(false)) {
+                    deadline = Deadline.in(timeout);
                 }
                 if (sentBytes != seenBytes) {
                     seenBytes = sentBytes;
@@ -158,12 +174,43 @@ final class StreamingCall {
     private void execute(Call call, CompletableFuture<Response> result) {
         try {
             Response response = call.execute();
+            if (LATE.equals(response.header("Content-Type"))) {
+                response = unwrap(response);
+            }
             response.body().source().timeout().timeout(cluster.timeout().toNanos(), TimeUnit.NANOSECONDS);
             if (!result.complete(response)) {
                 response.close();
             }
         } catch (IOException | RuntimeException failure) {
             result.completeExceptionally(failure);
+        }
+    }
+
+    /** Skips the line feeds of a late response, and returns the real one that follows them: status, headers and body. */
+    private Response unwrap(Response late) throws IOException {
+        try {
+            BufferedSource source = late.body().source();
+            String status = source.readUtf8LineStrict(MAX_LINE_BYTES);
+            while (status.isEmpty()) {
+                hasLineFeed.set(true);
+                status = source.readUtf8LineStrict(MAX_LINE_BYTES);
+            }
+            Response.Builder real = late.newBuilder().code(Integer.parseInt(status));
+            long sizeBytes = -1;
+            String line = source.readUtf8LineStrict(MAX_LINE_BYTES);
+            for (int i = 0; i < MAX_HEADERS && !line.isEmpty(); i++) {
+                String[] header = line.split(": ", 2);
+                real.header(header[0], header[header.length - 1]);
+                sizeBytes = header[0].equals("Content-Length") ? Long.parseLong(header[header.length - 1]) : sizeBytes;
+                line = source.readUtf8LineStrict(MAX_LINE_BYTES);
+            }
+            if (!line.isEmpty()) {
+                throw new ProtocolException("a late response has more than " + MAX_HEADERS + " headers");
+            }
+            return real.body(ResponseBody.create(source, null, sizeBytes)).build();
+        } catch (IOException | RuntimeException broken) {
+            late.close();
+            throw broken;
         }
     }
 

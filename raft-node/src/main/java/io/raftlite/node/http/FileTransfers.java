@@ -64,12 +64,23 @@ public final class FileTransfers {
         slowClients.watchBody(exchange, received::get);
         exchange.dispatch(THREADS, () -> {
             CompletableFuture<ApiResponse> response;
+            LateResponse late = new LateResponse(exchange);
+            boolean isLate;
             try {
-                response = spool(exchange, received, handler);
+                response = spool(exchange, received, file -> {
+                    late.start(THREADS);
+                    return handler.apply(file);
+                });
             } finally {
+                isLate = late.stop();
                 slot.close();
             }
-            respond.accept(response);
+            if (isLate) {
+                late.send(response.exceptionally(failure -> Problem.response(failure, context))
+                        .join());
+            } else {
+                respond.accept(response);
+            }
         });
     }
 
@@ -144,6 +155,7 @@ public final class FileTransfers {
             exchange.startBlocking();
             Body body = new Body(exchange, response);
             try {
+                body.late.start(THREADS);
                 write(stream, body);
                 exchange.getOutputStream().close();
             } catch (IOException | RuntimeException failure) {
@@ -151,6 +163,7 @@ public final class FileTransfers {
                 body.fail(failure);
             } finally {
                 body.begin();
+                body.late.stop();
                 slot.close();
             }
         });
@@ -168,7 +181,7 @@ public final class FileTransfers {
             try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(spool.file), STREAM_BUFFER_BYTES)) {
                 stream.writeTo(out);
             }
-            body.exchange.setResponseContentLength(Files.size(spool.file));
+            body.sizeBytes = Files.size(spool.file);
             Files.copy(spool.file, body);
         }
     }
@@ -176,11 +189,14 @@ public final class FileTransfers {
     private final class Body extends OutputStream {
         private final HttpServerExchange exchange;
         private final ApiResponse response;
+        private final LateResponse late;
+        private long sizeBytes = -1;
         private boolean hasBegun;
 
         Body(HttpServerExchange exchange, ApiResponse response) {
             this.exchange = exchange;
             this.response = response;
+            this.late = new LateResponse(exchange);
             PREPARING.incrementAndGet();
         }
 
@@ -192,7 +208,12 @@ public final class FileTransfers {
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
             if (begin()) {
-                ResponseWriter.writeHead(exchange, response);
+                if (late.stop()) {
+                    late.writeHead(response, sizeBytes);
+                } else {
+                    exchange.setResponseContentLength(sizeBytes);
+                    ResponseWriter.writeHead(exchange, response);
+                }
                 slowClients.watchResponse(exchange);
             }
             exchange.getOutputStream().write(bytes, offset, count);
@@ -211,8 +232,9 @@ public final class FileTransfers {
         void fail(Exception failure) {
             if (!begin()) {
                 IoUtils.safeClose(exchange.getConnection());
+            } else if (late.stop()) {
+                late.send(storageProblem(failure));
             } else {
-                exchange.setResponseContentLength(-1);
                 ResponseWriter.send(exchange, storageProblem(failure));
             }
         }
