@@ -112,7 +112,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                                 node, own.spoolDirectory(), host.budgets().clients(), () -> noRestore),
                         Optional.empty()));
         this.clusterName = catalog.served().report().clusterName().replaceFirst("/" + Catalog.NAME + "$", "");
-        host.catalogStarted();
+        host.catalogStarted(this::fieldsOfBackups);
         catalog.lifecycle().onStop(() -> {
             if (catalog.lifecycle().cause().orElse(null) instanceof FoundingGuard.SecondLogException cause) {
                 // The other groups are those of the second cluster.
@@ -150,7 +150,37 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                         config.name() + " [GROUP] the check of its removal",
                         () -> !catalog.isStopping() && removal.isDue(),
                         removal::check);
+        config.tuning().backups().ifPresent(backups -> {
+            BackupManifest manifest = new BackupManifest(config.name(), backups.directory());
+            // A catalog that has not caught up would replace the manifest by an older one.
+            var unusedManifest = host.checks()
+                    .add(
+                            config.name() + " [SNAPSHOT] the manifest of the backups",
+                            () -> catalog.served().obstacle().isEmpty(),
+                            () -> manifest.update(
+                                    new BackupManifest.View(cluster, status(), state(), logIds()), System.nanoTime()));
+        });
         wake();
+    }
+
+    /** Returns the log ids of the groups that run here, but not of a deleted group whose name is in use again. */
+    private Map<String, Long> logIds() {
+        Catalog.State state = state();
+        Map<String, Long> ids = new TreeMap<>();
+        groups.all().forEach((name, group) -> {
+            long id = group.engine().monitor().published().logId();
+            if (id != 0 && (state.group(name).isEmpty() || isListed(state, name))) {
+                ids.put(name, id);
+            }
+        });
+        return ids;
+    }
+
+    private String fieldsOfBackups(String group) {
+        Known copy = known.get(group);
+        long log = status().logId();
+        return (copy == null ? "" : " group=" + copy.file.id())
+                + (log == 0 ? "" : " catalog=" + log + "@" + state().index());
     }
 
     /** Notes which groups have data here, and returns the identities of those of the catalog. */

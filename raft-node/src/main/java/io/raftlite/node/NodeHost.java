@@ -33,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,7 +84,9 @@ final class NodeHost implements AutoCloseable {
     private final LeadershipDrain drain;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable HttpServer server;
-    private volatile boolean hasCatalog;
+
+    /** Returns the fields that the catalog adds to the origin of a group's backups; null without a catalog. */
+    private volatile @Nullable UnaryOperator<String> catalogFields;
 
     private NodeHost(NodeConfig config, boolean isPlain) throws NodeException {
         String name = config.name();
@@ -183,12 +186,18 @@ final class NodeHost implements AutoCloseable {
     }
 
     /** Records that the group of the catalog runs here. Every later group needs its permit to found a log. */
-    void catalogStarted() {
-        hasCatalog = true;
+    void catalogStarted(UnaryOperator<String> fieldsOfBackups) {
+        catalogFields = fieldsOfBackups;
     }
 
     boolean hasCatalog() {
-        return hasCatalog;
+        return catalogFields != null;
+    }
+
+    /** Returns the fields that the catalog adds to the origin of a group's backups. */
+    String catalogFields(NodeConfig group) {
+        UnaryOperator<String> fields = catalogFields;
+        return fields == null ? "" : fields.apply(Addresses.groupAt(group.advertise()));
     }
 
     /** Returns the HTTP server, once it listens; empty if the application provides one. */

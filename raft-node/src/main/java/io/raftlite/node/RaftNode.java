@@ -167,8 +167,16 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
         BackupTrial trial = new BackupTrial(
                 machine, this.machine.restorable(), database, engine.applier(), lifecycle::isStopping, this::haltWith);
-        this.backups =
-                new NodeBackups(this, birth, calls, machine, this.machine, database, trial, engine::logTimeMillis);
+        this.backups = new NodeBackups(
+                this,
+                birth,
+                calls,
+                machine,
+                this.machine,
+                database,
+                trial,
+                engine::logTimeMillis,
+                () -> host.catalogFields(config));
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = machine instanceof Catalog ? Optional.empty() : host.backupSchedule(config);
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);

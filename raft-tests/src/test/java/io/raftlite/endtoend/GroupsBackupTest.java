@@ -68,7 +68,7 @@ class GroupsBackupTest {
             assertThat(again.text()).contains("1 of 2 groups failed: accounts");
             Files.delete(Path.of(saved, "orders.raft"));
             assertThat(fresh.client("backup", "--verify", saved).text())
-                    .contains("accounts.raft: a good backup", "failed: orders");
+                    .contains("accounts.raft (", "1 of 2 groups cannot be restored: orders");
         }
     }
 

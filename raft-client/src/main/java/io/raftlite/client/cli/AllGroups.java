@@ -159,7 +159,7 @@ final class AllGroups {
                 "these nodes have groups, so this command needs --group", GROUP_REQUIRED, hint);
     }
 
-    private static String abbreviate(List<String> groups) {
+    static String abbreviate(List<String> groups) {
         return String.join(", ", groups.subList(0, Math.min(MAX_LISTED, groups.size())))
                 + (groups.size() > MAX_LISTED ? " and " + (groups.size() - MAX_LISTED) + " more" : "");
     }

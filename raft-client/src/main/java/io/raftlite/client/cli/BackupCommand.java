@@ -12,9 +12,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -32,25 +31,37 @@ final class BackupCommand extends Subcommand {
     /** Names of standard output. Opening one of them again would overwrite what was already printed. */
     private static final Set<String> STANDARD_OUTPUTS = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
 
+    static final String NO_MANIFEST =
+            "note: no manifest lists the groups, so one that was only on other nodes may be missing, and a deleted one included";
+
     @Parameters(
             paramLabel = "FILE",
+            arity = "1..*",
             description = "a new file, a pipe or a device; - for standard output; for all groups, a directory")
-    private Path file = Path.of("");
+    private List<Path> paths = List.of();
 
     @Option(names = "--force", description = "replace the file if it exists")
     private boolean force;
 
-    @Option(names = "--verify", description = "instead, check an existing file; this asks no node")
+    @Option(
+            names = "--verify",
+            description =
+                    "instead, check a file, or whether restore finds every group in one or more directories; this asks no node")
     private boolean verify;
 
     @Override
     public Integer call() throws IOException {
+        Path file = file();
+        if (paths.size() > 1 && !verify) {
+            throw new UsageException(
+                    "a backup goes to one file or directory; nothing was done", "raft-client backup FILE");
+        }
         if (file.toString().isBlank()) {
             throw new UsageException("the name of the file is empty", "raft-client backup FILE");
         }
         if (verify) {
-            return Files.isDirectory(file)
-                    ? checkGroups()
+            return paths.size() > 1 || Files.isDirectory(file)
+                    ? check(BackupSet.read(paths))
                     : check(file, root().terminal().out());
         }
         if (!STANDARD_OUTPUTS.contains(file.toString()) && context().admin().hasGroups()) {
@@ -68,31 +79,82 @@ final class BackupCommand extends Subcommand {
                 context().out());
     }
 
+    private Path file() {
+        return paths.get(0);
+    }
+
     private int saveGroups() throws IOException {
         List<Groups.Group> groups = AllGroups.list(context(), group -> !group.isCatalog());
-        BackupSet.begin(file, groups, force);
+        Manifest.begin(file(), groups, force);
         context().note("note: each group is saved at its own moment");
-        return AllGroups.run(
+        int exitCode = AllGroups.run(
                 context(),
                 groups.stream().map(Groups.Group::name).toList(),
                 AllGroups.CONCURRENCY,
                 (group, groupContext) -> {
-                    Path target = BackupSet.file(file, group);
+                    Path target = Manifest.backup(file(), group);
                     ClusterAdmin.Backup backup =
                             TargetFile.write(target.toAbsolutePath(), force, groupContext.admin()::backup);
-                    Files.deleteIfExists(BackupSet.previous(target));
+                    Files.deleteIfExists(Manifest.previous(target));
                     return print(groupContext, target, backup);
                 });
+        Manifest.write(file(), groups);
+        return exitCode;
     }
 
-    private int checkGroups() throws IOException {
-        Map<String, BackupSet.Item> items = BackupSet.read(file);
-        return AllGroups.run(
-                context(),
-                List.copyOf(items.keySet()),
-                AllGroups.CONCURRENCY,
-                (group, groupContext) ->
-                        check(BackupSet.requireFile(Objects.requireNonNull(items.get(group))), groupContext.out()));
+    /** Prints what {@code restore} would take from these backups. */
+    private int check(BackupSet set) {
+        CommandContext context = context();
+        boolean isOfAllGroups = root().group().isEmpty() && set.hasGroups();
+        RestorePlan plan = RestorePlanner.plan(isOfAllGroups ? set : set.only(root().group()), BackupSet::damage);
+        Instant now = Instant.now();
+        List<String> failed = plan.failedGroups();
+        plan.choices().forEach((group, choice) -> {
+            BackupSet.Item item = choice.item();
+            if (!failed.contains(group)) {
+                context.print(
+                        json(group, json(item.file().toString(), Optional.of(item.header()), "")),
+                        (group.isEmpty() ? "" : group + ": ") + context.oneLine(item.describe(now))
+                                + ": a good backup");
+            }
+        });
+        plan.notes().forEach(context::note);
+        if (isOfAllGroups && !plan.hasManifest()) {
+            context.note(NO_MANIFEST);
+        }
+        for (RestorePlan.Problem problem : plan.problems()) {
+            if (context.isJson()) {
+                context.printJson(json(problem.group(), json("", Optional.empty(), problem.text())));
+            }
+            problem.print(context::note, now);
+        }
+        if (!plan.problems().isEmpty()) {
+            context.note("error: " + plan.verdict());
+            return ExitCode.NEGATIVE_RESULT;
+        }
+        if (isOfAllGroups) {
+            context.note(DisplayText.count(plan.choices().size(), "group") + " can be restored");
+        }
+        return ExitCode.DONE;
+    }
+
+    /** Returns the line of a group, as {@link AllGroups} prints it. */
+    private static JsonObject json(String group, JsonObject result) {
+        JsonObject json = Json.of("group", group);
+        json.addProperty("exitCode", Json.isTrue(result, "good") ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT);
+        json.add("result", result);
+        return json;
+    }
+
+    private static JsonObject json(String file, Optional<BackupFile> backup, String problem) {
+        JsonObject json = Json.of("file", file);
+        json.addProperty("good", problem.isEmpty());
+        json.addProperty("cluster", backup.map(BackupFile::cluster).orElse(""));
+        backup.flatMap(good -> good.origin().index()).ifPresent(index -> json.addProperty("index", index));
+        backup.flatMap(good -> good.origin().time()).ifPresent(time -> json.addProperty("time", time.toString()));
+        backup.flatMap(BackupFile::keys).ifPresent(keys -> json.addProperty("keys", keys));
+        json.addProperty("problem", problem);
+        return json;
     }
 
     private int check(Path file, PrintWriter out) throws IOException {
@@ -109,14 +171,7 @@ final class BackupCommand extends Subcommand {
             problem = String.valueOf(bad.getMessage());
         }
         if (root().isJson()) {
-            JsonObject json = Json.of("file", file.toString());
-            json.addProperty("good", problem.isEmpty());
-            json.addProperty("cluster", backup.map(BackupFile::cluster).orElse(""));
-            backup.flatMap(BackupFile::index).ifPresent(index -> json.addProperty("index", index));
-            backup.flatMap(BackupFile::time).ifPresent(time -> json.addProperty("time", time));
-            backup.flatMap(BackupFile::keys).ifPresent(keys -> json.addProperty("keys", keys));
-            json.addProperty("problem", problem);
-            out.print(json + "\n");
+            out.print(json(file.toString(), backup, problem) + "\n");
         } else {
             String verdict = backup.map(good -> "a good backup of the cluster " + good.cluster() + good.details())
                     .orElse(problem);
@@ -151,12 +206,12 @@ final class BackupCommand extends Subcommand {
             try (ProgressLine line = ProgressLine.of(root().terminal())) {
                 backup = writer.write(context().admin().reportingTo(line));
             }
-            return print(context().to(report), file, backup);
+            return print(context().to(report), file(), backup);
         } catch (FileSystemException named) {
             throw named;
         } catch (IOException unwritten) {
             throw new UsageException(
-                    file + " cannot be written: " + unwritten.getMessage() + "; the backup is incomplete",
+                    file() + " cannot be written: " + unwritten.getMessage() + "; the backup is incomplete",
                     "check the free space, or the reader of the pipe");
         }
     }

@@ -11,8 +11,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import okio.Buffer;
@@ -35,19 +33,15 @@ import okio.Source;
  *   u32      CRC32C of everything before
  * </pre>
  *
- * @param index the last index in the content; release 1.0 wrote none
- * @param time when it was made, by the clock of its node; releases 1.0 and 1.1 wrote none
+ * @param cluster the name of the cluster; that of a group ends with a slash and the group
  * @param keys the number of keys, if it is the backup of a store
  */
-record BackupFile(String cluster, String clusterId, Optional<Long> index, Optional<String> time, Optional<Long> keys) {
+record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
     private static final String MAGIC = "RAFTBACK";
     private static final int FORMAT = 1;
 
     /** The magic bytes of a key-value store's content. A u64 with the number of keys follows. */
     private static final String STORE = "RLKV\1";
-
-    private static final Pattern INDEX = Pattern.compile(" index=(\\d{1,17})(?!\\S)");
-    private static final Pattern TIME = Pattern.compile(" time=([-+:\\dTZ]+)");
 
     private record Header(String cluster, String origin) {}
 
@@ -125,17 +119,22 @@ record BackupFile(String cluster, String clusterId, Optional<Long> index, Option
         };
     }
 
-    private static BackupFile read(Path file) throws IOException {
+    /**
+     * Reads only the start of a file.
+     *
+     * @throws IOException if it cannot be read, or saying why it is no backup
+     */
+    static BackupFile read(Path file) throws IOException {
         try (DataInputStream data = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             Header header = readHeader(data);
             boolean isStore = data.readInt() >= STORE.length() + Long.BYTES
                     && text(data, STORE.length()).equals(STORE);
             return new BackupFile(
                     header.cluster,
-                    header.origin.split(" ", 2)[0],
-                    field(INDEX, header.origin).map(Long::valueOf),
-                    field(TIME, header.origin),
+                    BackupOrigin.parse(header.origin),
                     isStore ? Optional.of(data.readLong()) : Optional.empty());
+        } catch (EOFException cut) {
+            throw new IOException("it is incomplete", cut);
         }
     }
 
@@ -150,21 +149,21 @@ record BackupFile(String cluster, String clusterId, Optional<Long> index, Option
         return new Header(text(data, data.readUnsignedShort()), text(data, data.readUnsignedShort()));
     }
 
-    private static Optional<String> field(Pattern field, String origin) {
-        Matcher matcher = field.matcher(origin);
-        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
-    }
-
     private static String text(DataInputStream data, int length) throws IOException {
         byte[] bytes = new byte[length];
         data.readFully(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
+    /** Returns whether the backup is known to have no data. */
+    boolean isEmpty() {
+        return keys.map(count -> count == 0).orElse(origin.isEmpty());
+    }
+
     /** Returns index, time and number of keys as far as they are known, each after a comma. */
     String details() {
-        return index.map(last -> ", index " + last).orElse("")
-                + time.map(made -> ", made " + made).orElse("")
+        return origin.index().map(last -> ", index " + last).orElse("")
+                + origin.time().map(made -> ", made " + made).orElse("")
                 + keys.map(count -> ", " + DisplayText.count(count, "key")).orElse("");
     }
 }

@@ -1,145 +1,232 @@
 package io.raftlite.client.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import io.raftlite.client.Groups;
-import io.raftlite.client.text.Json;
+import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Platform;
-import io.raftlite.tls.TextFiles;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A directory with a backup of each group. {@code backup} writes a file {@code NAME.raft} per group, and the manifest
- * {@code groups.json} with kinds and nodes. Scheduled backups have a directory per group, whose newest file is used.
+ * The headers of all backups and manifests in some directories. {@link RestorePlanner} chooses among them.
+ *
+ * <pre>
+ *   raft-client backup DIR       groups.json              NAME.raft
+ *   scheduled, with groups       groups-NODE-LOG.json     NAME/NODE_NAME-CLUSTER-TIME.raft
+ *   scheduled, a plain node                               NODE-CLUSTER-TIME.raft
+ * </pre>
+ *
+ * @param named the backups and manifests that the operator has named, and so chosen
  */
-final class BackupSet {
-    private static final String MANIFEST = "groups.json";
-    private static final String EXTENSION = ".raft";
+record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> unreadable, Set<Path> named) {
+    /** The group of a file that is neither in the directory of a group nor in a manifest. */
+    static final String NO_GROUP = "";
 
-    /** The backup of one group. The kind and the nodes are empty if they are unknown. */
-    record Item(Path file, String kind, List<String> nodes) {}
-
-    private BackupSet() {}
-
-    static Path file(Path directory, String group) {
-        // A set that was made on Windows can be restored anywhere.
-        Path escaped = directory.resolve(Platform.ESCAPE + group + EXTENSION);
-        return Files.exists(escaped) || Files.exists(previous(escaped))
-                ? escaped
-                : directory.resolve(Platform.fileName(group + EXTENSION));
-    }
-
-    /** Returns where the earlier backup of a group is kept until the new one is complete. */
-    static Path previous(Path file) {
-        return file.resolveSibling(file.getFileName() + ".old");
-    }
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z.raft'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
 
     /**
-     * Creates the directory with its manifest, and renames earlier backups. Renaming comes first, so that a restore
-     * cannot silently use the old file of a group whose backup fails.
+     * A backup.
+     *
+     * @param isScheduled whether a node has made it by itself
      */
-    static void begin(Path directory, List<Groups.Group> groups, boolean mayReplace) throws IOException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new UsageException(
-                    directory + " is no directory, which a backup of all groups is",
-                    "give a new directory, or --group");
+    record Item(String group, Path file, BackupFile header, Instant time, boolean isScheduled) {
+        BackupOrigin origin() {
+            return header.origin();
         }
-        if (!mayReplace && Files.exists(directory.resolve(MANIFEST))) {
-            throw TargetFile.exists(directory.resolve(MANIFEST));
+
+        /** Returns the file, with its index, its age and its size. */
+        String describe(Instant now) {
+            String size = header.keys()
+                    .map(count -> ", " + DisplayText.count(count, "key"))
+                    .orElse(header.isEmpty() ? ", empty" : "");
+            return file + " ("
+                    + origin().index().map(last -> "index " + last + ", ").orElse("") + age(time, now) + size + ")";
         }
-        for (Groups.Group group : groups) {
-            Path file = file(directory, group.name());
-            if (Files.isRegularFile(file)) {
-                if (!mayReplace) {
-                    throw TargetFile.exists(file);
-                }
-                Files.move(file, previous(file), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** A backup or a manifest that is missing, or whose start is damaged. */
+    record Unreadable(String group, Path file, String reason) {}
+
+    /** Reads directories, and files that the operator has chosen in them or elsewhere. */
+    static BackupSet read(List<Path> paths) throws IOException {
+        BackupSet set = new BackupSet(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
+        Set<Path> seen = new HashSet<>();
+        for (Path path : paths) {
+            if (path.toString().isBlank() || !(Files.isDirectory(path) || Files.isRegularFile(path))) {
+                throw new UsageException("there is no file " + path, "give the path of a backup");
+            }
+            if (Files.isDirectory(path) && seen.add(path.toRealPath())) {
+                set.addDirectory(path);
             }
         }
-        JsonArray all = new JsonArray();
-        for (Groups.Group group : groups) {
-            JsonArray nodes = new JsonArray();
-            group.members().forEach(node -> nodes.add(node.name()));
-            JsonObject one = Json.of("name", group.name());
-            one.addProperty("kind", group.kind());
-            one.add("nodes", nodes);
-            all.add(one);
+        for (Path path : paths) {
+            if (!Files.isDirectory(path)) {
+                set.addNamed(path);
+            }
         }
-        JsonObject list = new JsonObject();
-        list.add("groups", all);
-        Path part = Files.createTempFile(Files.createDirectories(directory), MANIFEST + ".", ".part");
-        Files.writeString(part, list + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(part, directory.resolve(MANIFEST), StandardCopyOption.ATOMIC_MOVE);
+        return set;
     }
 
-    /** Returns the file of a group, or throws if its backup has failed. */
-    static Path requireFile(Item item) {
-        if (Files.isRegularFile(item.file)) {
-            return item.file;
+    private void addDirectory(Path directory) throws IOException {
+        List<Path> files = files(directory);
+        boolean hasOwnList = Files.exists(directory.resolve(Manifest.NAME));
+        for (Path file : files) {
+            if (Files.isDirectory(file)) {
+                String group = String.valueOf(file.getFileName()).replace(Platform.ESCAPE, "");
+                files(file).stream()
+                        .filter(backup -> isBackup(backup)
+                                && (!hasOwnList || timeInName(backup).isPresent()))
+                        .forEach(backup -> add(group, backup));
+            } else if (Manifest.isManifest(file)) {
+                addManifest(file);
+            } else if (isBackup(file) && !hasOwnList) {
+                add(NO_GROUP, file);
+            }
         }
-        Path previous = previous(item.file);
-        throw new UsageException(
-                "there is no file " + item.file,
-                Files.exists(previous)
-                        ? "its backup has failed; to use the earlier one, give " + previous + " that name"
-                        : "its backup has failed; restore an older one with --group");
     }
 
-    /** Returns the backups by the names of their groups. */
-    static SortedMap<String, Item> read(Path directory) throws IOException {
-        Path list = directory.resolve(MANIFEST);
-        if (!Files.exists(list)) {
-            return scheduled(directory);
+    private void addManifest(Path file) {
+        try {
+            Manifest manifest = Manifest.read(file);
+            manifests.add(manifest);
+            manifest.groups().forEach((name, group) -> group.file().ifPresent(backup -> add(name, backup)));
+        } catch (IOException damaged) {
+            unreadable.add(new Unreadable(NO_GROUP, file, reason(damaged)));
         }
-        JsonObject json = Json.object(String.join("\n", TextFiles.lines(Files.readAllBytes(list))), Integer.MAX_VALUE)
-                .filter(found -> found.has("groups"))
-                .orElseThrow(() -> new UsageException(list + " is damaged", "restore each file with --group"));
-        SortedMap<String, Item> items = new TreeMap<>();
-        for (JsonObject group : Json.objects(json, "groups")) {
-            String name = Json.string(group, "name");
-            List<String> nodes = Json.array(group, "nodes").asList().stream()
-                    .filter(JsonElement::isJsonPrimitive)
-                    .map(JsonElement::getAsString)
-                    .toList();
-            items.put(name, new Item(file(directory, name), Json.string(group, "kind"), nodes));
-        }
-        return items;
     }
 
-    private static SortedMap<String, Item> scheduled(Path directory) throws IOException {
-        SortedMap<String, Item> items = new TreeMap<>();
-        for (Path group : files(directory)) {
-            files(group).stream()
-                    .filter(file -> file.toString().endsWith(EXTENSION))
-                    // The name of a scheduled backup ends with its timestamp.
-                    .max(Comparator.comparing(file -> file.toString().replaceFirst(".*-", "")))
-                    .ifPresent(file -> items.put(
-                            String.valueOf(group.getFileName()).replace(Platform.ESCAPE, ""),
-                            new Item(file, "", List.of())));
+    private void add(String group, Path file) {
+        try {
+            items.add(item(group, file));
+        } catch (IOException damaged) {
+            Path previous = Manifest.previous(file);
+            String failed = "it is missing, because its backup has failed"
+                    + (Files.exists(previous) ? "; to use the earlier one, add " + previous + " to the command" : "");
+            unreadable.add(new Unreadable(group, file, Files.exists(file) ? reason(damaged) : failed));
         }
-        if (items.isEmpty()) {
+    }
+
+    private static Item item(String group, Path file) throws IOException {
+        BackupFile header = BackupFile.read(file);
+        Optional<Instant> scheduled = timeInName(file);
+        Instant time = header.origin()
+                .time()
+                .or(() -> scheduled)
+                .orElse(Files.getLastModifiedTime(file).toInstant());
+        return new Item(group, file, header, time, scheduled.isPresent());
+    }
+
+    private static Optional<Instant> timeInName(Path file) {
+        try {
+            return Optional.of(TIME.parse(String.valueOf(file.getFileName()).replaceFirst(".*-", ""), Instant::from));
+        } catch (DateTimeException otherName) {
+            return Optional.empty();
+        }
+    }
+
+    private void addNamed(Path file) throws IOException {
+        for (Path known : Stream.concat(
+                        manifests.stream().map(Manifest::file), items.stream().map(Item::file))
+                .toList()) {
+            if (Files.isSameFile(known, file)) {
+                named.add(known);
+                return;
+            }
+        }
+        try {
+            items.add(item(groupInName(BackupFile.read(file)), file));
+            named.add(file);
+        } catch (IOException damaged) {
             throw new UsageException(
-                    directory + " is a directory without backups of groups", "give the path of a backup");
+                    file + ": " + reason(damaged), "name a backup, or a manifest in one of the directories");
         }
-        return items;
+    }
+
+    private static String groupInName(BackupFile backup) {
+        int slash = backup.cluster().lastIndexOf('/');
+        return slash < 0 ? NO_GROUP : backup.cluster().substring(slash + 1);
+    }
+
+    private static boolean isBackup(Path file) {
+        return file.toString().endsWith(Manifest.EXTENSION) && Files.isRegularFile(file);
     }
 
     private static List<Path> files(Path directory) throws IOException {
         // A volume has a directory lost+found, which only root can read.
-        try (Stream<Path> files = Files.isDirectory(directory) && !directory.endsWith("lost+found")
-                ? Files.list(directory)
-                : Stream.empty()) {
-            return files.toList();
+        try (Stream<Path> files = directory.endsWith("lost+found") ? Stream.empty() : Files.list(directory)) {
+            return files.sorted().toList();
         }
+    }
+
+    /** Reads a whole backup, and returns what is wrong with it. */
+    static Optional<String> damage(Path file) {
+        try {
+            BackupFile.verify(file);
+            return Optional.empty();
+        } catch (IOException damaged) {
+            return Optional.of(reason(damaged));
+        }
+    }
+
+    private static String reason(IOException failure) {
+        return failure instanceof AccessDeniedException ? "access is denied" : String.valueOf(failure.getMessage());
+    }
+
+    /** Returns whether these are the backups of nodes with groups. */
+    boolean hasGroups() {
+        return !manifests.isEmpty()
+                || items.stream().anyMatch(item -> !item.group.equals(NO_GROUP))
+                || unreadable.stream().anyMatch(file -> !file.group.equals(NO_GROUP) || Manifest.isManifest(file.file));
+    }
+
+    /**
+     * Returns the candidates for one group, or for a plain node. The manifests do not count then: the operator who names a group
+     * may have deleted it, and created it again, to restore it.
+     */
+    BackupSet only(String group) {
+        // The directory of the group itself may be given, or that of a plain node whose data moves into a group.
+        Predicate<Item> isLoose = item -> item.group.equals(NO_GROUP)
+                && (group.equals(NO_GROUP) || List.of(group, NO_GROUP).contains(groupInName(item.header)));
+        return new BackupSet(
+                List.of(),
+                items.stream()
+                        .filter(item -> item.group.equals(group) || isLoose.test(item))
+                        .map(item -> new Item(group, item.file, item.header, item.time, item.isScheduled))
+                        .toList(),
+                unreadable.stream()
+                        .filter(file ->
+                                List.of(group, NO_GROUP).contains(file.group) && !Manifest.isManifest(file.file))
+                        .map(file -> new Unreadable(group, file.file, file.reason))
+                        .toList(),
+                named);
+    }
+
+    /** Returns a text like "3 h old". */
+    static String age(Instant time, Instant now) {
+        Duration age = Duration.between(time, now);
+        if (age.toMinutes() < 0) {
+            return "dated " + time;
+        }
+        if (age.toHours() >= 48) {
+            return age.toDays() + " days old";
+        }
+        if (age.toMinutes() >= 120) {
+            return age.toHours() + " h old";
+        }
+        return age.toSeconds() >= 120 ? age.toMinutes() + " min old" : Math.max(0, age.toSeconds()) + " s old";
     }
 }

@@ -3,98 +3,156 @@ package io.raftlite.client.cli;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.cli.RestorePlan.Choice;
+import io.raftlite.client.cli.RestorePlan.Problem;
+import io.raftlite.client.cli.RestorePlan.Reason;
+import io.raftlite.client.text.DisplayText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * Restores each group of a {@link BackupSet}, and creates the groups that are missing.
+ * Restores each group of a {@link RestorePlan}, and creates the groups that are missing.
  *
  * @param all the context without a group
  * @param existing the groups of the cluster before the restore
  */
-record GroupsRestore(
-        CommandContext all, List<Groups.Group> existing, Map<String, BackupSet.Item> items, boolean isForced) {
+record GroupsRestore(CommandContext all, List<Groups.Group> existing, boolean isForced) {
     private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
     private static final int DEFAULT_NODES = 3;
 
-    /** Returns the exit code. */
-    int run() throws IOException {
-        String groupWithHighestIndex = groupWithHighestIndex();
-        return AllGroups.run(
-                all,
-                List.copyOf(items.keySet()),
-                AllGroups.CONCURRENCY,
-                (group, one) -> restore(group, one, group.equals(groupWithHighestIndex)));
-    }
-
-    /** Returns the group with the highest index. All groups share {@code --first-index}, so only this one warns. */
-    private String groupWithHighestIndex() {
-        String groupWithHighestIndex = "";
-        long highest = 0;
-        for (Map.Entry<String, BackupSet.Item> item : items.entrySet()) {
-            try {
-                long index = BackupFile.peek(item.getValue().file())
-                        .flatMap(BackupFile::index)
-                        .orElse(0L);
-                groupWithHighestIndex = index > highest ? item.getKey() : groupWithHighestIndex;
-                highest = Math.max(highest, index);
-            } catch (IOException unreadable) {
-                // The restore of that group reports it.
+    /** Returns the plan with the problems that only the cluster shows. */
+    RestorePlan check(RestorePlan chosen) {
+        RestorePlan plan = chosen;
+        for (Map.Entry<String, Choice> choice : chosen.choices().entrySet()) {
+            String group = choice.getKey();
+            if (!exists(group)
+                    && (catalog().isEmpty() || kind(choice.getValue()).isEmpty())) {
+                String hint = catalog().isEmpty() || !choice.getValue().nodes().isEmpty()
+                        ? "let the program of the nodes start it, and restore again"
+                        : "create it, and restore again: raft-client groups create " + group + " --kind KIND";
+                plan = plan.with(new Problem(group, Reason.NOT_CREATABLE, "the cluster has no such group", hint));
             }
         }
-        return groupWithHighestIndex;
+        // Without a manifest, only the programs of the nodes know which fixed groups there are.
+        for (Groups.Group group : others(chosen)) {
+            if (!chosen.hasManifest() && group.kind().isEmpty()) {
+                List<String> nodes =
+                        group.members().stream().map(Groups.Node::name).toList();
+                plan = plan.with(new Problem(
+                        group.name(),
+                        Reason.MISSING,
+                        "the cluster has this group, but there is no backup of it",
+                        "add the directory of the node " + String.join(" or ", nodes)));
+            }
+        }
+        return plan;
     }
 
-    private int restore(String group, CommandContext context, boolean hasHighestIndex) throws IOException {
-        BackupSet.Item item = Objects.requireNonNull(items.get(group));
-        // Verify before creating the group: an empty group would look like a restored one without data.
-        BackupFile backup = BackupFile.verify(BackupSet.requireFile(item));
-        if (existing.stream().noneMatch(known -> known.name().equals(group))) {
-            create(group, item, backup, context);
+    /** Returns the groups of the cluster of which a plan says nothing. */
+    private List<Groups.Group> others(RestorePlan plan) {
+        List<String> failed = plan.failedGroups();
+        return existing.stream()
+                .filter(group -> !group.isCatalog()
+                        && !plan.choices().containsKey(group.name())
+                        && !failed.contains(group.name()))
+                .toList();
+    }
+
+    /** Restores, says what was taken and left out, and returns the exit code. */
+    int run(RestorePlan plan) {
+        Map<String, OptionalInt> restored = new ConcurrentSkipListMap<>();
+        int exitCode = AllGroups.run(all, List.copyOf(plan.choices().keySet()), AllGroups.CONCURRENCY, (group, one) -> {
+            restore(group, Objects.requireNonNull(plan.choices().get(group)), one);
+            restored.put(group, RestoreCommand.tolerates(one.admin()));
+            return ExitCode.DONE;
+        });
+        List<String> leftOut = Stream.concat(plan.choices().keySet().stream(), plan.failedGroups().stream())
+                .filter(group -> !restored.containsKey(group))
+                .distinct()
+                .sorted()
+                .toList();
+        all.note("restored " + restored.size() + " of " + DisplayText.count(restored.size() + leftOut.size(), "group")
+                + (leftOut.isEmpty() ? "" : "; left out: " + String.join(", ", leftOut)));
+        if (!others(plan).isEmpty()) {
+            all.note("unchanged, because they have no backup here: "
+                    + AllGroups.abbreviate(
+                            others(plan).stream().map(Groups.Group::name).toList()));
         }
-        if (hasHighestIndex) {
-            RestoreCommand.fencingTokenWarning(context.admin(), backup.index().orElse(0L))
-                    .ifPresent(context::note);
+        if (!plan.hasManifest()) {
+            all.note(BackupCommand.NO_MANIFEST);
+        }
+        noteTolerance(restored);
+        return exitCode;
+    }
+
+    private void noteTolerance(Map<String, OptionalInt> restored) {
+        SortedMap<Integer, List<String>> groups = new TreeMap<>();
+        restored.forEach((group, failures) -> groups.computeIfAbsent(failures.orElse(0), unused -> new ArrayList<>())
+                .add(group));
+        if (!groups.isEmpty()) {
+            List<String> weakest = Objects.requireNonNull(groups.get(groups.firstKey()));
+            all.note(RestoreCommand.tolerance(groups.firstKey())
+                    + (groups.size() == 1 ? "" : ", because of " + AllGroups.abbreviate(weakest)));
+        }
+    }
+
+    private void restore(String group, Choice choice, CommandContext context) throws IOException {
+        BackupSet.Item item = choice.item();
+        if (!exists(group)) {
+            create(group, choice, context);
         }
         try {
-            return RestoreCommand.print(
-                    context, (isForced ? context.admin().forced() : context.admin()).restore(item.file()));
+            ClusterAdmin.Restored restored =
+                    (isForced ? context.admin().forced() : context.admin()).restore(item.file());
+            RestoreCommand.print(context, restored, Optional.of(item));
+            RestoreCommand.fencingTokenWarning(item.header(), restored).ifPresent(context::note);
         } catch (RaftClientException.Refused refused) {
             if (!refused.code().equals("not-empty")
-                    || backup.keys().isEmpty()
+                    || item.header().keys().isEmpty()
                     || !hasKeysOf(context.admin(), item.file())) {
                 throw refused;
             }
-            context.print(Map.of("unchanged", true), "has the keys of this backup already");
-            return ExitCode.DONE;
+            context.print(
+                    Map.of("unchanged", true), "has the keys of this backup already: " + item.describe(Instant.now()));
         }
     }
 
-    private void create(String group, BackupSet.Item item, BackupFile backup, CommandContext context) {
-        Optional<Groups.Group> catalog =
-                existing.stream().filter(Groups.Group::isCatalog).findAny();
-        String kind = item.kind().isEmpty() && backup.keys().isPresent() ? "store" : item.kind();
-        if (catalog.isEmpty() || kind.isEmpty()) {
-            throw new UsageException(
-                    "the cluster has no such group",
-                    catalog.isEmpty()
-                            ? "let the program of the nodes start it, and restore again"
-                            : "create it, and restore again: raft-client groups create " + group + " --kind KIND");
-        }
+    private boolean exists(String group) {
+        return existing.stream().anyMatch(known -> known.name().equals(group));
+    }
+
+    private Optional<Groups.Group> catalog() {
+        return existing.stream().filter(Groups.Group::isCatalog).findAny();
+    }
+
+    /** Returns the kind with which a group is created; empty if it is unknown. */
+    private static String kind(Choice choice) {
+        return choice.kind().isEmpty() && choice.item().header().keys().isPresent() ? "store" : choice.kind();
+    }
+
+    private void create(String group, Choice choice, CommandContext context) {
+        String kind = kind(choice);
         List<String> nodes = chooseNodes(
                 group,
-                item.nodes(),
-                catalog.get().members().stream().map(Groups.Node::name).toList());
+                choice.nodes(),
+                catalog().orElseThrow().members().stream()
+                        .map(Groups.Node::name)
+                        .toList());
         if (!all.admin().createGroup(group, kind, nodes, CREATE_TIMEOUT)) {
             throw new RaftClientException.Unavailable(
                     "it was created on " + nodes + ", but has no leader",

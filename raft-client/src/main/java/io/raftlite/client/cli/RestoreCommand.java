@@ -2,8 +2,8 @@ package io.raftlite.client.cli;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.text.DisplayText;
 import java.io.IOException;
@@ -11,9 +11,11 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,7 +25,9 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Restores a backup into a cluster, which must be empty.",
-            "A directory restores each group in it, and creates those that are missing. It can be repeated."
+            "From directories, it takes the backup with the highest index of each group, and creates missing groups."
+                    + " Give the directories of all nodes. If a group has no backup, or backups of several logs, it"
+                    + " changes nothing, and says what to add."
         })
 final class RestoreCommand extends Subcommand {
     /** The suggested {@code --first-index} is this multiple of the backup's index, because the old cluster kept running. */
@@ -31,8 +35,13 @@ final class RestoreCommand extends Subcommand {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "a file or directory written by raft-client backup; - for standard input")
-    private Path file = Path.of("");
+            arity = "1..*",
+            description =
+                    "a backup; - for standard input; or directories of backups, and files that you choose in them")
+    private List<Path> paths = List.of();
+
+    @Option(names = "--partial", description = "restore what the directories have, even if a group is left out")
+    private boolean partial;
 
     @Option(
             names = "--force",
@@ -41,50 +50,73 @@ final class RestoreCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException {
+        Path file = paths.get(0);
         boolean isStandardInput = file.toString().equals("-");
         if (file.toString().isBlank() || !(isStandardInput || Files.exists(file))) {
             throw new UsageException("there is no file " + file, "give the path of a backup");
         }
-        if (!isStandardInput && Files.isDirectory(file)) {
-            return restoreGroups();
+        if (paths.size() > 1 || (!isStandardInput && Files.isDirectory(file))) {
+            return restore(BackupSet.read(paths));
         }
         AllGroups.requireSingleGroup(context());
         if (!isStandardInput && Files.isRegularFile(file)) {
-            return restore(file);
+            return restore(file, Optional.empty());
         }
         // A node may redirect the client to another one, and a pipe cannot be read twice.
         Path copy = Files.createTempFile("raft-client", ".backup");
         try (InputStream in = isStandardInput ? root().terminal().in() : Files.newInputStream(file)) {
             Files.copy(in, copy, StandardCopyOption.REPLACE_EXISTING);
-            return restore(copy);
+            return restore(copy, Optional.empty());
         } finally {
             Files.deleteIfExists(copy);
         }
     }
 
-    private int restoreGroups() throws IOException {
-        Map<String, BackupSet.Item> items = BackupSet.read(file);
+    private int restore(BackupSet set) throws IOException {
+        if (set.manifests().isEmpty()
+                && set.items().isEmpty()
+                && set.unreadable().isEmpty()) {
+            throw new UsageException(paths.get(0) + " is a directory without backups", "give the path of a backup");
+        }
         CommandContext context = context();
         if (!root().group().isEmpty()) {
-            BackupSet.Item item = items.get(root().group());
-            if (item == null) {
-                throw new UsageException(file + " has no backup of the group " + root().group(), "give a file in it");
-            }
-            return restore(BackupSet.requireFile(item));
+            return restoreOne(set, root().group());
         }
         List<Groups.Group> groups = context.admin().listGroups().all();
         if (!context.admin().hasGroups()) {
-            throw new UsageException(
-                    file + " has backups of groups, but these nodes have one cluster", "give a file in it");
+            if (set.hasGroups() && set.only(BackupSet.NO_GROUP).items().isEmpty()) {
+                throw new UsageException(
+                        "these are backups of groups, but these nodes have one cluster", "give the file of one group");
+            }
+            return restoreOne(set, BackupSet.NO_GROUP);
         }
-        if (force) {
-            confirm(DisplayText.line("Replace all data of " + DisplayText.count(items.size(), "group") + " at "
-                    + root().addresses() + " with " + file + "?"));
+        if (!set.hasGroups()) {
+            AllGroups.requireSingleGroup(context);
         }
-        return new GroupsRestore(context, groups, items, force).run();
+        GroupsRestore restore = new GroupsRestore(context, groups, force);
+        RestorePlan plan = restore.check(RestorePlanner.plan(set, BackupSet::damage));
+        plan.require(context, partial);
+        if (force && !root().skipsConfirmation()) {
+            plan.choices()
+                    .forEach((group, choice) ->
+                            context.note(group + ": " + choice.item().describe(Instant.now())));
+            confirm(DisplayText.line(
+                    "Replace all data of " + DisplayText.count(plan.choices().size(), "group") + " at "
+                            + root().addresses() + " with these backups?"));
+        }
+        return restore.run(plan);
     }
 
-    private int restore(Path backup) throws IOException {
+    private int restoreOne(BackupSet set, String group) throws IOException {
+        RestorePlan plan = RestorePlanner.plan(set.only(group), BackupSet::damage);
+        plan.require(context(), partial);
+        BackupSet.Item item = Objects.requireNonNull(plan.choices().get(group)).item();
+        return restore(item.file(), Optional.of(item));
+    }
+
+    /** @param chosen the backup, if it was chosen in a directory */
+    private int restore(Path backup, Optional<BackupSet.Item> chosen) throws IOException {
+        Path file = chosen.isPresent() ? backup : paths.get(0);
         Optional<BackupFile> source = BackupFile.peek(backup);
         CommandContext context = context();
         Optional<ClusterAdmin.Identity> target = source.flatMap(known -> identity(context.admin()));
@@ -96,19 +128,44 @@ final class RestoreCommand extends Subcommand {
         } else if (target.isPresent() && !isOwn(source.orElseThrow(), target.get())) {
             context.note("note: " + file + " is " + origin);
         }
-        fencingTokenWarning(context.admin(), source.flatMap(BackupFile::index).orElse(0L))
-                .ifPresent(context::note);
         ClusterAdmin admin = force ? context.admin().forced() : context.admin();
         ClusterAdmin.Restored restored;
         try (ProgressLine line = ProgressLine.of(root().terminal())) {
             restored = admin.reportingTo(line).restore(backup);
         }
-        return print(context, restored);
+        print(context, restored, chosen);
+        source.flatMap(known -> fencingTokenWarning(known, restored)).ifPresent(context::note);
+        tolerates(admin).ifPresent(failures -> context.note(tolerance(failures)));
+        return ExitCode.DONE;
     }
 
-    static int print(CommandContext context, ClusterAdmin.Restored restored) {
-        context.print(context.isJson() ? json(restored) : text(restored));
-        return ExitCode.DONE;
+    static void print(CommandContext context, ClusterAdmin.Restored restored, Optional<BackupSet.Item> chosen) {
+        JsonObject json = new JsonObject();
+        restored.keys().ifPresent(keys -> json.addProperty("keys", keys));
+        json.addProperty("index", restored.index());
+        chosen.ifPresent(item -> {
+            json.addProperty("file", item.file().toString());
+            json.addProperty("time", item.time().toString());
+        });
+        String what = restored.keys().isPresent() ? restored.keys().getAsLong() + " keys restored" : "restored";
+        String from =
+                chosen.map(item -> ", from " + item.describe(Instant.now())).orElse("");
+        context.print(json, what + ", index " + restored.index() + from);
+    }
+
+    /** Returns how many voters may fail; empty if no leader responds. */
+    static OptionalInt tolerates(ClusterAdmin admin) {
+        try {
+            ClusterStatus status = admin.status();
+            return status.leader().isPresent() ? OptionalInt.of(status.tolerates()) : OptionalInt.empty();
+        } catch (RaftClientException unknown) {
+            // The restore has succeeded, and must not be reported as failed.
+            return OptionalInt.empty();
+        }
+    }
+
+    static String tolerance(int failures) {
+        return "the cluster tolerates " + DisplayText.count(failures, "failure");
     }
 
     /** If the cluster does not respond, the restore itself reports that. */
@@ -121,7 +178,8 @@ final class RestoreCommand extends Subcommand {
     }
 
     private static boolean isOwn(BackupFile backup, ClusterAdmin.Identity target) {
-        return backup.cluster().equals(target.name()) && backup.clusterId().equals(target.id());
+        return backup.cluster().equals(target.name())
+                && backup.origin().cluster().equals(target.id());
     }
 
     private static String origin(BackupFile backup, Optional<ClusterAdmin.Identity> target) {
@@ -138,28 +196,15 @@ final class RestoreCommand extends Subcommand {
                         + target.get().name() + "')";
     }
 
-    /** Returns a warning if the cluster's index is below the backup's, because fencing tokens would then repeat. */
-    static Optional<String> fencingTokenWarning(ClusterAdmin admin, long index) {
-        long reached = index == 0
-                ? 0
-                : admin.status().leader().map(NodeStatus::commitIndex).orElse(index);
-        return reached >= index
-                ? Optional.empty()
-                : Optional.of("note: the cluster is at index " + reached + ", and the backup is of index " + index
-                        + ", so locks and leaders get the fencing tokens of the old cluster again. If anything outside of"
-                        + " the cluster compares them, start all founding nodes anew with --first-index "
-                        + INDEX_FACTOR * index + ", and restore then");
-    }
-
-    private static String text(ClusterAdmin.Restored restored) {
-        String what = restored.keys().isPresent() ? restored.keys().getAsLong() + " keys restored" : "restored";
-        return what + ", index " + restored.index();
-    }
-
-    private static String json(ClusterAdmin.Restored restored) {
-        JsonObject json = new JsonObject();
-        restored.keys().ifPresent(keys -> json.addProperty("keys", keys));
-        json.addProperty("index", restored.index());
-        return json.toString();
+    /** Returns a warning if the log has not continued above the backup's index, because fencing tokens then repeat. */
+    static Optional<String> fencingTokenWarning(BackupFile backup, ClusterAdmin.Restored restored) {
+        return backup.origin()
+                .index()
+                .filter(index -> restored.index() < index)
+                .map(index -> "note: the cluster is at index " + restored.index() + ", below the backup's " + index
+                        + ", because a member runs release 1.2 or earlier. So locks and leaders get the fencing tokens of the"
+                        + " old cluster again. If anything outside of the cluster compares them, upgrade all members, or"
+                        + " start all founding nodes anew with --first-index " + INDEX_FACTOR * index
+                        + ", and restore again");
     }
 }

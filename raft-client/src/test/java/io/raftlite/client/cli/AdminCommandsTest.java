@@ -541,7 +541,7 @@ class AdminCommandsTest {
                 .containsExactly(new FakeNode.Received("POST", "/api/v1/restore?force=true", "hello"));
     }
 
-    /** A new cluster's log starts at index 1, and fencing tokens are log indexes. */
+    /** Fencing tokens are log indexes, and a cluster with a member of release 1.2 cannot continue above those of a backup. */
     @Test
     void restore_into_a_cluster_that_repeats_tokens_says_how_to_avoid_that(@TempDir Path directory) throws IOException {
         Path file = Files.write(directory.resolve("b"), BackupFileTest.backup("id index=57"));
@@ -554,15 +554,15 @@ class AdminCommandsTest {
     }
 
     @Test
-    void restore_into_a_cluster_that_has_come_further_says_nothing(@TempDir Path directory) throws IOException {
+    void restore_that_continues_above_the_backup_needs_no_advice(@TempDir Path directory) throws IOException {
         Path file = Files.write(directory.resolve("b"), BackupFileTest.backup("id index=57"));
-        node.status("A", "leader", 1, 57, List.of(node.url()));
+        node.status("A", "leader", 1, 56, List.of(node.url()));
         node.on("/api/v1/cluster", new FakeNode.Response(200, "{\"name\":\"größer\",\"clusterId\":\"id\"}"));
-        node.on("/api/v1/restore", new FakeNode.Response(200, "{\"keys\":3,\"index\":12}"));
+        node.on("/api/v1/restore", new FakeNode.Response(200, "{\"keys\":3,\"index\":58}"));
 
         assertThat(run("restore", file.toString())).isZero();
 
-        assertThat(err.toString()).isEmpty();
+        assertThat(err.toString().lines()).containsExactly("the cluster tolerates 0 failures");
     }
 
     @Test

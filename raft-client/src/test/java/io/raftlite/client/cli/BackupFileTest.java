@@ -55,7 +55,7 @@ class BackupFileTest {
 
     private Optional<Long> index(byte[] content) throws IOException {
         return BackupFile.peek(Files.write(directory.resolve("backup"), content))
-                .flatMap(BackupFile::index);
+                .flatMap(backup -> backup.origin().index());
     }
 
     @Test

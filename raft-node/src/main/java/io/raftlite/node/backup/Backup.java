@@ -1,5 +1,6 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.Configuration;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.storage.BlockInput;
 import io.raftlite.node.storage.BlockOutput;
@@ -22,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -39,6 +41,15 @@ import org.jspecify.annotations.Nullable;
  *            " index=" and the last index in the content
  *   content  chunks, each a u32 length above 0 and so many bytes; a length of 0 ends it
  *   u32      CRC32C of everything before
+ * </pre>
+ *
+ * <p>More fields may follow the cluster's id. A restore of a directory chooses among its files by them:
+ *
+ * <pre>
+ *   group=ID               the id of a group that was created at run time
+ *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
+ *   recoveries=N, incarnations=N,N   see {@link #history}
+ *   empty=true             the log has had no command
  * </pre>
  *
  * <p>Release 1.0 wrote only the cluster's id as the origin. Release 1.1 added the index, and expects it at the end.
@@ -129,6 +140,19 @@ public record Backup(String clusterName, String origin, Snapshot content) {
     public static String origin(String cluster, long logId, Instant time, long logTimeMillis, long index) {
         return cluster + (logId == 0 ? "" : " log=" + logId) + " time=" + time.truncatedTo(ChronoUnit.SECONDS)
                 + (logTimeMillis == 0 ? "" : " logTime=" + logTimeMillis) + " index=" + index;
+    }
+
+    /**
+     * Returns the fields of an origin that connect a log with its past. A recovery changes the ids of cluster and log, but the
+     * remaining members keep their incarnations, which no other log has.
+     */
+    public static String history(Configuration configuration) {
+        String incarnations = configuration.members().stream()
+                .filter(member -> member.incarnation() != 0)
+                .map(member -> String.valueOf(member.incarnation()))
+                .collect(Collectors.joining(","));
+        return " recoveries=" + configuration.recoveries()
+                + (incarnations.isEmpty() ? "" : " incarnations=" + incarnations);
     }
 
     /** Writes the whole file, and releases the content. */

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupSchedule {
     private static final Logger logger = LoggerFactory.getLogger(BackupSchedule.class);
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
+
+    /** How long a node leaves the directory alone after it could not write there. */
+    public static final Duration PAUSE_AFTER_FAILURE = Duration.ofMinutes(1);
 
     /** A new log gets its identity soon, and a backup without it would never be pruned. */
     private static final Duration WAIT_FOR_LOG_ID = Duration.ofSeconds(10);

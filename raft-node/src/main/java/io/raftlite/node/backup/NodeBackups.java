@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import okio.HashingSink;
 import okio.Okio;
 import org.slf4j.Logger;
@@ -52,9 +53,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final Optional<NodeDatabase> database;
     private final BackupTrial trial;
     private final LongSupplier logTimeMillis;
+    private final Supplier<String> catalogFields;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
 
-    /** @param applicationCalls the calls of the application, which wait longer for a leader than those of clients */
+    /**
+     * @param applicationCalls the calls of the application, which wait longer for a leader than those of clients
+     * @param catalogFields returns the fields {@code group} and {@code catalog} of a {@link Backup}, as far as they apply
+     */
     public NodeBackups(
             ServedNode node,
             Birth birth,
@@ -63,7 +68,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             NodeStateMachine machine,
             Optional<NodeDatabase> database,
             BackupTrial trial,
-            LongSupplier logTimeMillis) {
+            LongSupplier logTimeMillis,
+            Supplier<String> catalogFields) {
+        this.catalogFields = catalogFields;
         this.logTimeMillis = logTimeMillis;
         this.trial = trial;
         this.database = database;
@@ -87,9 +94,20 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     public CompletableFuture<Backups.Captured> capture() {
         return capture(node.calls()).thenApply(at -> {
             String origin = Backup.origin(
-                    birth.cluster(), node.status().logId(), Instant.now(), logTimeMillis.getAsLong(), at.index);
+                    identity(), node.status().logId(), Instant.now(), logTimeMillis.getAsLong(), at.index);
             return new Backups.Captured(at.index, new Backup(clusterName(), origin, at.state));
         });
+    }
+
+    /** Returns the start of a backup's origin. Call it after the state was captured. */
+    private String identity() {
+        Status status = node.status();
+        // A database resumes from a snapshot without a call of the machine.
+        boolean isEmpty = !machine.isUsed() && status.snapshot().index() == 0;
+        return birth.cluster()
+                + catalogFields.get()
+                + Backup.history(status.configuration())
+                + (isEmpty ? " empty=true" : "");
     }
 
     /** Returns whether a backup is written from files, and keeps no state in memory. */

@@ -29,6 +29,7 @@ public final class NodeStateMachine implements StateMachine {
     private final Map<ByteBuffer, QueryTask> tasks = new ConcurrentHashMap<>();
     private final StateMachine application;
     private long lastCommand;
+    private volatile boolean isUsed;
 
     /** @param index the last command that the task may see */
     private record QueryTask(long index, Runnable task) {}
@@ -55,6 +56,11 @@ public final class NodeStateMachine implements StateMachine {
     /** Returns whether this node has too little memory for the state to be given a vote. Thread-safe. */
     public boolean isTooSmall() {
         return application instanceof MachineReport report && report.isTooSmall();
+    }
+
+    /** Returns whether this machine has applied a command, or read a snapshot, since the node started. Thread-safe. */
+    boolean isUsed() {
+        return isUsed;
     }
 
     /** Returns the wrapper that restores backups. */
@@ -104,6 +110,9 @@ public final class NodeStateMachine implements StateMachine {
             tasks.values().stream().filter(pending -> pending.index < index).forEach(this::runBeforeCommand);
         }
         lastCommand = index;
+        if (!isUsed) {
+            isUsed = true;
+        }
         return machine.apply(index, timeMillis, command);
     }
 
@@ -154,6 +163,7 @@ public final class NodeStateMachine implements StateMachine {
     @Override
     public void restore(long index, InputStream snapshot) throws IOException {
         lastCommand = index;
+        isUsed = true;
         machine.restore(index, snapshot);
     }
 }

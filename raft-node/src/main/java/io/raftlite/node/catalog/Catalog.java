@@ -49,7 +49,7 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         }
 
         /** Returns the name of a node, or its id if it has not registered. */
-        String name(String node) {
+        public String name(String node) {
             Register known = nodes.get(node);
             return known == null ? node : known.name();
         }

@@ -29,6 +29,14 @@ public sealed interface CatalogCommand {
             return kinds.contains(FIXED + group);
         }
 
+        /** Returns the groups that the program of this node starts by itself. */
+        public List<String> fixedGroups() {
+            return kinds.stream()
+                    .filter(kind -> kind.startsWith(FIXED))
+                    .map(kind -> kind.substring(FIXED.length()))
+                    .toList();
+        }
+
         List<String> machineKinds() {
             return kinds.stream().filter(kind -> !kind.startsWith(FIXED)).toList();
         }

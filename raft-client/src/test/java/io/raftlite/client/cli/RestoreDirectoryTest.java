@@ -1,0 +1,104 @@
+package io.raftlite.client.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.client.FakeNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code restore} and {@code backup --verify} with directories of scheduled backups. */
+class RestoreDirectoryTest {
+    private static final FakeNode.Response RESTORED = new FakeNode.Response(200, "{\"index\":99}");
+
+    @TempDir
+    Path directory;
+
+    private final FakeNode node = new FakeNode();
+    private final CliRunner cli = new CliRunner(node.url());
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private String backup(String file, String origin) throws IOException {
+        Path path = directory.resolve(file);
+        Files.createDirectories(path.getParent());
+        return Files.write(path, BackupFileTest.backup(origin)).toString();
+    }
+
+    /** Returns the directory of a node that has one of two groups. */
+    private String nodeWith(String name, String group, long log) throws IOException {
+        backup(name + "/" + group + "/" + name + "-c-20260301T120000Z.raft", group + " log=" + log + " index=9");
+        String manifest = """
+                {"node":"NODE","origin":"k log=11 index=5","groups":[
+                {"name":"accounts","id":"accounts","kind":"bank","nodes":["A"]},
+                {"name":"orders","id":"orders","kind":"bank","nodes":["B"]}]}""";
+        Files.writeString(
+                directory.resolve(name).resolve("groups-" + name + "-11.json"), manifest.replace("NODE", name));
+        node.on("/groups", new FakeNode.Response(200, "{\"groups\":[{\"name\":\"accounts\"},{\"name\":\"orders\"}]}"));
+        node.on("/groups/" + group + "/api/v1/restore", RESTORED);
+        return directory.resolve(name).toString();
+    }
+
+    @Test
+    void a_missing_group_stops_the_restore_before_it_changes_anything() throws IOException {
+        String a = nodeWith("A", "accounts", 1);
+
+        assertThat(cli.run("backup", "--verify", a)).isEqualTo(ExitCode.NEGATIVE_RESULT);
+        assertThat(cli.run("restore", a)).isEqualTo(ExitCode.USAGE);
+
+        assertThat(cli.err()).contains("orders: hint: add the directory of the node B", "add --partial");
+        assertThat(node.received("/groups/accounts/api/v1/restore")).isEmpty();
+    }
+
+    @Test
+    void a_partial_restore_says_what_it_has_left_out() throws IOException {
+        assertThat(cli.run("restore", nodeWith("A", "accounts", 1), "--partial"))
+                .isZero();
+
+        assertThat(cli.err()).contains("restored 1 of 2 groups; left out: orders");
+    }
+
+    @Test
+    void the_directories_of_all_nodes_restore_all_groups() throws IOException {
+        String a = nodeWith("A", "accounts", 1);
+        String b = nodeWith("B", "orders", 3);
+
+        assertThat(cli.run("backup", "--verify", a, b)).isZero();
+        assertThat(cli.run("restore", a, b)).isZero();
+
+        assertThat(cli.out()).contains("orders: restored, index 99, from " + b, "(index 9, ");
+        assertThat(cli.err()).contains("2 groups can be restored", "restored 2 of 2 groups");
+    }
+
+    @Test
+    void a_damaged_manifest_is_not_taken_for_a_missing_one() throws IOException {
+        String a = nodeWith("A", "accounts", 1);
+        Files.writeString(Path.of(a, "groups-A-11.json"), "{");
+
+        assertThat(cli.run("backup", "--verify", a)).isEqualTo(ExitCode.NEGATIVE_RESULT);
+
+        assertThat(cli.err()).contains("groups-A-11.json: it is damaged");
+    }
+
+    @Test
+    void a_plain_node_gets_the_best_good_backup_of_its_directory() throws IOException {
+        String good = backup("A-c-20260301T120000Z.raft", "c log=1 index=5");
+        Path cut = Path.of(backup("A-c-20260302T120000Z.raft", "c log=1 index=9"));
+        Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), (int) Files.size(cut) - 1));
+        backup("A-c-20260303T120000Z.raft", "c empty=true log=3 index=20");
+        node.on("/groups", FakeNode.problem(404, "no-such-path", "not-applied", false));
+        node.on("/api/v1/restore", RESTORED);
+
+        assertThat(cli.run("restore", directory.toString())).isZero();
+
+        assertThat(cli.out()).contains("from " + good);
+        assertThat(cli.err()).contains("left out: " + cut + ": it is incomplete");
+    }
+}
