@@ -70,8 +70,8 @@ final class DatabaseMutants {
                 withDatabase(
                         "a new database replaces the old one without a sync",
                         DATABASE,
-                        "machine.sync();",
-                        "",
+                        "first.record.encode(), storedKeys());\n                machine.sync();",
+                        "first.record.encode(), storedKeys());",
                         "durability"),
                 withDatabase(
                         "a received database drops the results after its snapshot",
@@ -88,8 +88,8 @@ final class DatabaseMutants {
                 withDatabase(
                         "a database is closed while it is copied",
                         DATABASE,
-                        "store.awaitReaders();",
-                        "",
+                        "store.awaitReaders();\n            close();",
+                        "close();",
                         "a copy covers its snapshot"),
                 withDatabase(
                         "a query during the replay has the index of the replica",

@@ -56,8 +56,8 @@ final class ElectionMutants {
                 explored(
                         "the target of a transfer needs no majority",
                         "Candidate.java",
-                        "if (isVoteDurable && server.quorum().isHeldBy(granted::containsKey)) {",
-                        "if (isVoteDurable && (transfer || server.quorum().isHeldBy(granted::containsKey))) {",
+                        "if (isVoteDurable && server.recovery().isElectedBy(granted::containsKey)) {",
+                        "if (isVoteDurable && (transfer || server.recovery().isElectedBy(granted::containsKey))) {",
                         "transfer"),
                 explored(
                         "a pre-vote changes the term",

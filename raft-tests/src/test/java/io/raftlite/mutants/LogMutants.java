@@ -110,6 +110,18 @@ final class LogMutants {
                         "if (canDecide && !raft.defersProposals()) {",
                         "order of commands"),
                 simulated(
+                        "a new leader ignores an unfinished jump",
+                        "Leader.java",
+                        "if (unfinished != null) {",
+                        "if (false) {",
+                        "no command in the gap"),
+                simulated(
+                        "the repetition of a jump is committed",
+                        "Server.java",
+                        "jump == null ? index :",
+                        "true ? index :",
+                        "no command in the gap"),
+                simulated(
                         "sessions are no part of a snapshot",
                         "replica/Applier.java",
                         "sessions = Sessions.readFrom(in, recent);",
