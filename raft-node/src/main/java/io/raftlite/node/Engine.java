@@ -111,6 +111,7 @@ final class Engine implements ReplicaInternals {
     private long cacheBytes;
     private boolean defersSnapshots;
     private volatile int sessions;
+    private volatile boolean holdsElections;
     private Configuration published = Configuration.EMPTY;
 
     Engine(
@@ -191,7 +192,10 @@ final class Engine implements ReplicaInternals {
         } else {
             directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
         }
-        replica.limitPriority(drain.priorityLimit());
+        this.holdsElections = directory
+                .filter(data -> host.recovery().holdsElections(config, data))
+                .isPresent();
+        replica.limitPriority(priorityLimit());
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
         founding.start(replica);
         transport.onCalledWiped(founding::calledWiped);
@@ -207,6 +211,27 @@ final class Engine implements ReplicaInternals {
     /** See {@link Replica#logTimeMillis}. */
     long logTimeMillis() {
         return replica.logTimeMillis();
+    }
+
+    int priorityLimit() {
+        return holdsElections ? 0 : drain.priorityLimit();
+    }
+
+    /** Keeps this member from starting elections, or ends that; it still votes. */
+    void holdElections(boolean holds) {
+        if (holdsElections != holds) {
+            holdsElections = holds;
+            loop.call(driven -> driven.limitPriority(priorityLimit()));
+        }
+    }
+
+    boolean holdsElections() {
+        return holdsElections;
+    }
+
+    /** Returns the index of the database; 0 if there is none. */
+    CompletableFuture<Long> databaseIndex() {
+        return database.map(NodeDatabase::index).orElseGet(() -> CompletableFuture.completedFuture(0L));
     }
 
     private void halted(Throwable cause) {

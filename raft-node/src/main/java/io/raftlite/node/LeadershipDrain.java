@@ -86,7 +86,7 @@ final class LeadershipDrain implements DrainRoutes.Node {
 
     /** Reads the flag on the group's loop, so that the last change wins. */
     private void limitPriority(Group group) {
-        group.engine.loop().call(replica -> replica.limitPriority(priorityLimit()));
+        group.engine.loop().call(replica -> replica.limitPriority(group.engine.priorityLimit()));
     }
 
     int priorityLimit() {

@@ -240,7 +240,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 return kind.start(
                         name, own, Optional.of(new NodeBootstrap.CatalogIdentity(birth, file.firstIndex(), backup)));
             });
-            known.put(name, new Known(file, birth.cluster()));
+            // The start may have applied a recovery.
+            known.put(name, new Known(file, group.served().report().cluster()));
             group.callContext().guardChanges(change -> awaitNoOldData(name, group, change));
             // A new leader reports the members, and continues a move.
             group.onChange(status -> {

@@ -103,6 +103,7 @@ final class MultiGroupRoutes implements ResponseContext {
                 new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
         restorer.ifPresent(own -> routes.add(own.route(this)));
+        routes.addAll(host.recovery().coordinator().routes(this));
         admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, this).routes()));
         routes.add(
                 new Route(Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes))));

@@ -15,9 +15,11 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.StorageException;
@@ -27,8 +29,10 @@ import io.raftlite.replica.StateMachine;
 import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -166,6 +170,13 @@ final class NodeBootstrap {
 
     /** Returns the identity in the data, unless {@code --join} names a node of another cluster. */
     private static Birth joined(NodeConfig config, PeerApiClient peers, Birth known) throws NodeException {
+        // The survivors of a recovery change their cluster one by one.
+        Path data = Addresses.groupAt(config.advertise()).isEmpty()
+                ? config.data()
+                : config.data().resolve("../..").normalize();
+        if (StagedPlan.existsIn(data)) {
+            return known;
+        }
         Optional<Birth> there = ask(config, peers);
         if (there.isPresent() && !there.get().cluster().equals(known.cluster())) {
             throw new NodeException("--join: " + config.join().get() + " belongs to cluster '"
@@ -215,6 +226,15 @@ final class NodeBootstrap {
         return Addresses.isAddress(id.value());
     }
 
+    /** Returns the node that a new member asks to add it. A founder that has found its cluster recovered asks its peers. */
+    static Optional<URI> contact(NodeConfig config, Birth birth) {
+        return config.join().or(() -> config.members().entrySet().stream()
+                .filter(member ->
+                        birth.initial().members().isEmpty() && !member.getKey().equals(config.self()))
+                .map(Map.Entry::getValue)
+                .findFirst());
+    }
+
     /** Returns the database of a machine that has one; it is not open yet. */
     static Optional<NodeDatabase> database(NodeHost host, NodeConfig config, StateMachine machine)
             throws NodeException {
@@ -246,16 +266,34 @@ final class NodeBootstrap {
                     ? BackupBootstrap.prepareGroup(host, config, given.get(), machine, database)
                     : BackupBootstrap.prepare(host, config, expected, machine, database);
             DataDirectory directory = host.open(config, birth);
+            Optional<Birth> recovered = host.recovery().apply(config, directory, given.isEmpty());
+            if (recovered.isPresent()) {
+                birth = recovered.get();
+                directory = host.open(config, birth);
+            }
             long firstIndex = given.map(CatalogIdentity::firstIndex)
                     .orElse(config.tuning().firstIndex());
             if (beginsLater(birth, firstIndex, directory.log().recovered())) {
                 begin(firstIndex, birth, machine, directory);
                 directory = host.open(config, birth);
             }
-            return usable(config, host.security().peers(), birth, directory, database, given.isEmpty());
+            directory = usable(config, host.security().peers(), birth, directory, database, given.isEmpty());
+            if (database.isPresent() && isDatabaseAhead(directory, database.get())) {
+                DirectoryRecovery.skipTo(directory, database.get().state().commitIndex());
+                directory = host.open(config, birth);
+            }
+            return directory;
         } catch (IOException refused) {
             throw NodeException.of(refused);
         }
+    }
+
+    /** Returns whether the only survivor of a recovery has a database with commands that no leader will ever send to its log. */
+    private static boolean isDatabaseAhead(DataDirectory directory, NodeDatabase database) {
+        RecoveredState log = directory.log().recovered();
+        return DirectoryRecovery.isPending(directory, DirectoryRecovery.last(log))
+                && latest(log).members().size() == 1
+                && database.state().commitIndex() > log.lastIndex();
     }
 
     /** Writes a snapshot of the initial state, as if entries before the first index had led to it. */
@@ -305,6 +343,9 @@ final class NodeBootstrap {
         requireAlone(config, peers, birth, latest);
         List<NodeId> configuredIds = configuredIds(config, birth);
         if (config.join().isPresent() || configuredIds.equals(ids(birth.initial()))) {
+            return;
+        }
+        if (contact(config, birth).isPresent() && (state.lastIndex() == 0 || latest.recoveries() > 0)) {
             return;
         }
         if (state.lastIndex() == 0) {

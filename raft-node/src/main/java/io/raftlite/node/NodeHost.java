@@ -14,6 +14,7 @@ import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.engine.PeriodicChecks;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
@@ -82,6 +83,7 @@ final class NodeHost implements AutoCloseable {
 
     private final PeriodicChecks checks;
     private final LeadershipDrain drain;
+    private final NodeRecovery recovery;
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable HttpServer server;
 
@@ -92,6 +94,7 @@ final class NodeHost implements AutoCloseable {
         String name = config.name();
         this.config = config;
         this.isPlain = isPlain;
+        StagedPlan staged = NodeRecovery.readPlan(config);
         this.security = NodeSecurity.of(config);
         this.disk = isPlain || config.inMemory() ? Optional.empty() : Optional.of(openGroups(config));
         this.links = new Links(name, config.electionTimeout(), security.calls());
@@ -107,6 +110,8 @@ final class NodeHost implements AutoCloseable {
         this.budgets = NodeBudgets.ofNode(config.tuning().snapshotBytesPerSecond(), isPlain);
         this.checks = new PeriodicChecks(background);
         this.drain = new LeadershipDrain(config, security.peers(), checks);
+        this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
+        checks.add(name + " [MEMBER] the recovery", recovery::hasOrders, recovery::proceed);
         checks.add(name + " [STATE] the check of the heap", this::checkHeap, () -> {});
         checks.add(name + " [STATE] the count of log lines", this::reportDroppedLines, () -> {});
         disk.map(GroupsDirectory::trash)
@@ -216,6 +221,10 @@ final class NodeHost implements AutoCloseable {
 
     LeadershipDrain drain() {
         return drain;
+    }
+
+    NodeRecovery recovery() {
+        return recovery;
     }
 
     NodeSecurity security() {

@@ -198,7 +198,11 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     }
 
     /** Starts what runs beside the requests. */
-    private void startChecks() {
+    private void startChecks(Optional<Catalog> catalog, boolean hasOwnMembers) {
+        RecoverableGroup recoverable = new RecoverableGroup(
+                config, birth, engine, directory, catalog, () -> obstacle().isEmpty(), this::change);
+        host.recovery().add(recoverable);
+        lifecycle.onStop(() -> host.recovery().remove(recoverable));
         host.watchHeap(lifecycle, this::halt);
         LeadershipDrain.Group drainable =
                 new LeadershipDrain.Group(Addresses.groupAt(config.advertise()), engine, callContext);
@@ -212,8 +216,9 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         var unused = ready();
         everySecond("the check of restores", backups::isDue, backups::check);
         schedule.ifPresent(own -> host.scheduleBackups(lifecycle, () -> own.run(this, birth.cluster(), this::backup)));
+        Optional<URI> contact = hasOwnMembers ? NodeBootstrap.contact(config, birth) : config.join();
         MemberRegistration joining =
-                new MemberRegistration(member, config.join(), config.members().values());
+                new MemberRegistration(member, contact, config.members().values());
         SerialTask registration = everySecond(
                 "the check of its membership", () -> !lifecycle.isAsked() && joining.isDue(), joining::register);
         if (joining.isDue()) {
@@ -304,7 +309,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         boolean isStarted = false;
         try {
             node.handler = new NodeHandler(node, config, node.engine, node.callContext, api -> web.apply(node, api));
-            node.startChecks();
+            node.startChecks(
+                    machine instanceof Catalog catalog ? Optional.of(catalog) : Optional.empty(), given.isEmpty());
             isStarted = true;
             return node;
         } finally {
@@ -652,6 +658,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 security.protection(),
                 machineReport,
                 host.drain(),
+                host.recovery().coordinator()::routes,
                 foundsAlone);
     }
 

@@ -56,6 +56,7 @@ final class ImportRulesTest {
     private static final String MEMBERS = "io.raftlite.node.members";
     private static final String STATE = "io.raftlite.node.state";
     private static final String CATALOG = "io.raftlite.node.catalog";
+    private static final String RECOVERY = "io.raftlite.node.recovery";
     private static final String METRICS = "io.raftlite.node.metrics";
     private static final String EVENTS = "io.raftlite.node.events";
     private static final String STORE = "io.raftlite.node.store";
@@ -220,6 +221,13 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areNotOursExcept(CATALOG, SERVER, DISK, CALLS, CORE, REPLICA, TYPED));
 
     @ArchTest
+    static final ArchRule a_recovery_sees_a_node_through_its_reports = classes()
+            .that()
+            .resideInAPackage(RECOVERY)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(RECOVERY, CATALOG, MEMBERS, SERVER, DISK, CORE, TYPED));
+
+    @ArchTest
     static final ArchRule forwarding_sees_only_the_core = classes()
             .that()
             .resideInAPackage(CALLS)
@@ -292,8 +300,8 @@ final class ImportRulesTest {
             .resideInAPackage(NODE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    NODE, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS, METRICS, EVENTS, CORE,
-                    REPLICA, TYPED, HTTP, DISK, TLS));
+                    NODE, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS, METRICS,
+                    EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS));
 
     @ArchTest
     static final ArchRule the_store_is_an_application_like_any_other = classes()
@@ -369,6 +377,7 @@ final class ImportRulesTest {
                     MEMBERS,
                     ENGINE,
                     CATALOG,
+                    RECOVERY,
                     STATE,
                     METRICS,
                     EVENTS,

@@ -44,10 +44,11 @@ public final class NodeApi implements HttpHandler {
         Stream<Route> kept = defaultRoutes(node, budgets).stream()
                 .filter(route -> own.isEmpty() || !route.path().startsWith(MACHINE))
                 .filter(route -> own.stream().noneMatch(route::isReplacedBy));
-        // An administrator of one group must not drain the others.
+        // An administrator of one group must not drain or recover the others.
         boolean isPlain = Addresses.groupAt(node.report().url()).isEmpty();
         List<Route> drain = isPlain ? DrainRoutes.of(node.report().drain(), node.background()) : List.of();
-        return Stream.of(own.stream(), kept, drain.stream())
+        List<Route> recovery = isPlain ? node.report().recovery().apply(new MembershipView(node)) : List.of();
+        return Stream.of(own.stream(), kept, drain.stream(), recovery.stream())
                 .flatMap(part -> part)
                 .toList();
     }

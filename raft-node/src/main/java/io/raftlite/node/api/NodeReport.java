@@ -3,12 +3,15 @@ package io.raftlite.node.api;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.http.PeerStatus;
+import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.http.Route;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +29,7 @@ import java.util.function.Supplier;
  * @param protection who can use the node
  * @param machine the state machine's part of the status, if it has one
  * @param drain that of the whole node
+ * @param recovery creates the routes for a recovery of the whole node
  * @param foundsAlone whether its settings name no other member, so that it would found a cluster if its data were lost
  */
 public record NodeReport(
@@ -45,6 +49,7 @@ public record NodeReport(
         Protection protection,
         Optional<MachineReport> machine,
         DrainRoutes.Node drain,
+        Function<ResponseContext, List<Route>> recovery,
         boolean foundsAlone) {
     /**
      * Who can use a node.

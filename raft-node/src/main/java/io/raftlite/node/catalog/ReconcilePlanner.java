@@ -207,7 +207,7 @@ public final class ReconcilePlanner {
                             ? new Submit(new CatalogCommand.Shrunk(leftover, quorum))
                             : new Drop(leftover, Optional.empty()));
         }
-        if (isAheadOfRecovery(state, leftover, local)) {
+        if (isAheadOfRecovery(state, leftover, local) || awaitsReport(state, leftover, local)) {
             return Optional.empty();
         }
         // The node may be a member again, and vote with its old data. A copy that was recovered on its own has another
@@ -257,6 +257,20 @@ public final class ReconcilePlanner {
                         .map(status -> status.configuration().recoveries() <= members.recoveries()
                                 && status.lastIndex() > leftover.configurationIndex())
                         .orElse(true))
+                .isPresent();
+    }
+
+    /**
+     * Returns whether a recovery has taken a leftover back, beside a listed member that lacks some of its entries, and the group has
+     * yet to report that.
+     */
+    private static boolean awaitsReport(Catalog.State state, Leftover leftover, Local local) {
+        Configuration own = local.status().map(Status::configuration).orElse(Configuration.EMPTY);
+        return state.group(leftover.group())
+                .filter(group -> group.id().equals(local.file().id()))
+                .map(GroupEntry::members)
+                .filter(listed -> listed.recoveries() < own.recoveries())
+                .filter(listed -> own.voters().stream().anyMatch(voter -> listed.has(voter.value())))
                 .isPresent();
     }
 

@@ -3,48 +3,78 @@ package io.raftlite.node.cli;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
-import io.raftlite.node.catalog.Catalog;
+import io.raftlite.RecoveredState;
+import io.raftlite.node.recovery.Copy;
+import io.raftlite.node.recovery.GroupDecision;
+import io.raftlite.node.recovery.GroupDecision.Outcome;
+import io.raftlite.node.recovery.GroupOrder;
+import io.raftlite.node.recovery.RecoveryPlanner;
+import io.raftlite.node.recovery.StagedPlan;
+import io.raftlite.node.recovery.SurvivorReport;
+import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.OfflineGroups;
-import io.raftlite.node.storage.RecoveryPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import picocli.CommandLine;
 
 /**
- * {@code raft-node recover} at a node with groups: recovers each group that has no majority among the remaining nodes.
- * A recovered group has a majority, so a second run changes only what the first has not reached.
+ * {@code raft-node recover} at a node with groups. The planner sees one directory, and assumes that the other survivors have the same.
+ * So the node is left a plan by which it checks that at its start, before a recovered group starts an election.
  */
 final class GroupsRecovery {
-    private final Set<NodeId> nodes;
-    private final String time;
+
+    private final Path directory;
+    private final SortedSet<String> survivors = new TreeSet<>();
+    private final SortedSet<String> lost = new TreeSet<>();
     private final boolean isConfirmed;
     private final PrintWriter out;
-    private int recovered;
 
-    GroupsRecovery(Set<NodeId> nodes, String time, boolean isConfirmed, PrintWriter out) {
-        this.nodes = nodes;
-        this.time = time;
+    GroupsRecovery(Path directory, Set<NodeId> survivors, Set<NodeId> lost, boolean isConfirmed, PrintWriter out) {
+        this.directory = directory;
+        survivors.forEach(id -> this.survivors.add(Copy.nodeOf(id)));
+        lost.forEach(id -> this.lost.add(Copy.nodeOf(id)));
         this.isConfirmed = isConfirmed;
         this.out = out;
     }
 
     /** Prints a line for each group, and returns the exit code. */
     int run(OfflineGroups groups) throws IOException {
-        List<String> failed = groups.forEach(
-                (group, data) -> out.println(group + ": " + recover(group, data)),
-                (group, reason) -> out.println(group + ": failed: " + reason));
-        if (recovered == 0) {
+        Map<String, Copy> copies = new TreeMap<>();
+        List<String> failed = new ArrayList<>(
+                groups.forEach((group, data) -> copies.put(group, copy(group, data)), this::printFailure));
+        Map<String, GroupOrder> orders = new TreeMap<>();
+        for (GroupDecision decision : plan(List.copyOf(copies.values()))) {
+            Copy copy = Objects.requireNonNull(copies.get(decision.group()));
+            boolean isChanged =
+                    decision.order().forcedOn(copy.birth(), copy.incarnation()).isPresent();
+            out.println(decision.group() + ": "
+                    + (isChanged ? change(decision, copy) : "unchanged: " + reason(decision, copy)));
+            if (isChanged) {
+                orders.put(decision.group(), decision.order());
+            }
+        }
+
+        if (orders.isEmpty()) {
             out.println("Nothing was changed: there is no group to recover here.");
         } else if (isConfirmed) {
+            apply(groups, orders, failed);
             out.println(
-                    "Done. Start the node with its usual flags. Never start the lost nodes again with their old data.");
+                    "Done. Start all remaining nodes with their usual flags: a recovered group waits until they confirm its members."
+                            + " Never start the lost nodes again with their old data.");
         } else {
             out.println(
-                    "Nothing was changed. First check that every lost node is lost for good, and that each group gets"
-                            + " the same new cluster at all its remaining nodes; then add --yes to make the change.");
+                    "Nothing was changed. First check that every lost node is lost for good; then add --yes to make the change.");
         }
         if (!failed.isEmpty()) {
             out.println("These groups cannot be recovered here: " + String.join(", ", failed));
@@ -52,36 +82,81 @@ final class GroupsRecovery {
         return failed.isEmpty() ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
     }
 
-    private String recover(String group, OfflineData data) throws IOException {
-        Configuration old = data.configuration()
-                .orElseThrow(() -> new IOException(data.damage().get(0)));
-        List<NodeId> present = old.members().stream()
-                .filter(member -> nodes.contains(member.id()) && !member.isForgetful())
-                .map(Member::id)
-                .toList();
-        if (!present.contains(data.birth().self())) {
-            return "unchanged: this node is not a member";
-        }
-        if (isMajority(present, old.voters()) && (!old.isJoint() || isMajority(present, old.outgoing()))) {
-            return "unchanged: it has a majority in " + present + ", cluster "
-                    + data.birth().cluster();
-        }
-        // A learner may not have its first entry yet, and could then never vote. But the catalog must keep every node.
-        List<NodeId> voters = present.stream().filter(old::isVoter).toList();
-        List<NodeId> members = voters.isEmpty() || group.equals(Catalog.NAME) ? present : voters;
-        if (!members.contains(data.birth().self())) {
-            return "unchanged: this node has no vote, and " + members + " continue without it";
-        }
-        RecoveryPlan plan = data.plan(members, time);
-        if (isConfirmed) {
-            data.carryOut(plan);
-        }
-        recovered++;
-        return (isConfirmed ? "recovered" : "to recover") + ": members " + members + ", removed " + plan.leftBehind()
-                + ", last entry " + plan.last() + ", new cluster " + plan.newCluster();
+    private void printFailure(String group, String reason) {
+        out.println(group + ": failed: " + reason);
     }
 
-    private static boolean isMajority(List<NodeId> present, List<NodeId> voters) {
-        return voters.stream().filter(present::contains).count() > voters.size() / 2;
+    private static Copy copy(String group, OfflineData data) throws IOException {
+        RecoveredState state =
+                data.state().orElseThrow(() -> new IOException(data.damage().get(0)));
+        Configuration members = data.configuration().orElseThrow();
+        long index = state.configurations().stream()
+                .mapToLong(RecoveredState.ConfigurationAt::index)
+                .reduce(state.base().configurationIndex(), Math::max);
+        // One copy is compared with no other, so its id may count as committed.
+        Copy.Log log = new Copy.Log(
+                DirectoryRecovery.last(state), members, index, state.base().index(), members.logId());
+        String address =
+                members.member(data.birth().self()).map(Member::address).orElse("");
+        return new Copy(
+                group, "", data.birth(), address, data.incarnation(), log, 0, DirectoryRecovery.isPending(data), true);
+    }
+
+    private List<GroupDecision> plan(List<Copy> copies) {
+        if (copies.isEmpty()) {
+            return List.of();
+        }
+        String self = Copy.nodeOf(copies.get(0).birth().self());
+        SurvivorReport own = new SurvivorReport(
+                new SurvivorReport.Node(self, self, ""),
+                true,
+                copies,
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                List.of());
+        Set<String> unseen = new TreeSet<>(survivors);
+        unseen.remove(self);
+        return RecoveryPlanner.plan(List.of(own), lost, unseen);
+    }
+
+    private String change(GroupDecision decision, Copy copy) {
+        Set<String> removed = new TreeSet<>(decision.former().ids());
+        removed.removeAll(decision.members().ids());
+        return (isConfirmed ? "recovered" : "to recover") + ": members "
+                + decision.members().ids() + ", removed " + removed + ", last entry "
+                + copy.log().last() + ", new cluster " + decision.order().cluster();
+    }
+
+    private static String reason(GroupDecision decision, Copy copy) {
+        if (!decision.members().ids().contains(Copy.nodeOf(copy.birth().self()))) {
+            return "this node is not a member, or has no entries";
+        }
+        return (decision.outcome() == Outcome.KEPT ? "it has a majority in " : "it was recovered with ")
+                + decision.members().ids() + ", cluster " + copy.birth().cluster();
+    }
+
+    /** The plan is written first, so that no recovered group starts without the check. */
+    private void apply(OfflineGroups groups, Map<String, GroupOrder> orders, List<String> failed) throws IOException {
+        List<GroupOrder> staged = new ArrayList<>(orders.values());
+        StagedPlan.read(directory).orders().stream()
+                .filter(earlier -> !orders.containsKey(earlier.group()))
+                .forEach(staged::add);
+        new StagedPlan(lost, survivors, staged).write(directory);
+        DirectoryRecovery.keepOwner(directory);
+        var unused = groups.forEach(
+                (group, data) -> {
+                    GroupOrder order = orders.get(group);
+                    if (order != null) {
+                        DirectoryRecovery.force(
+                                data, order.cluster(), order.forced().orElseThrow());
+                    }
+                },
+                (group, reason) -> {
+                    if (!failed.contains(group)) {
+                        failed.add(group);
+                        printFailure(group, reason);
+                    }
+                });
     }
 }

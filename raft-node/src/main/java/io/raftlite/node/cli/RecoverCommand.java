@@ -38,6 +38,7 @@ final class RecoverCommand {
         CommandSpec spec = CommandSpecs.command(
                 "Lets the remaining members continue after a majority was lost permanently.",
                 "Data that only the lost members had is gone: use this only as the last resort.",
+                "If the remaining nodes can start, use raft-client recover instead, which compares their data.",
                 "Stop all nodes, and run this with the same --members on the data directory of each.",
                 "Then start the nodes with their usual flags.",
                 "At nodes with groups, name all remaining nodes. Groups that have a majority among them stay as they are.");
@@ -59,8 +60,12 @@ final class RecoverCommand {
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         if (GroupsDirectory.isOfGroups(directory)) {
             try (OfflineGroups groups = OfflineGroups.open(directory)) {
-                Set<NodeId> remaining = remainingNodes(members, directory, groups, out);
-                return new GroupsRecovery(remaining, time, parsed.hasMatchedOption("--yes"), out).run(groups);
+                Map<NodeId, Member> known = knownNodes(groups);
+                Set<NodeId> remaining = remainingNodes(members, directory, known);
+                known.keySet().removeAll(remaining);
+                out.println("remaining nodes " + remaining + ", lost nodes " + known.keySet());
+                return new GroupsRecovery(directory, remaining, known.keySet(), parsed.hasMatchedOption("--yes"), out)
+                        .run(groups);
             }
         }
         try (OfflineData data = OfflineData.open(directory)) {
@@ -69,7 +74,7 @@ final class RecoverCommand {
             RecoveryPlan plan = data.plan(members(members, directory, known), time);
             printPlan(data, plan, out);
             if (!parsed.hasMatchedOption("--yes")) {
-                out.println("Nothing was changed. First compare the last entry of every remaining node; then add"
+                out.println("Nothing was changed. The cluster keeps the most complete log of its remaining members; add"
                         + " --yes to make the change.");
                 return CommandLine.ExitCode.OK;
             }
@@ -80,9 +85,7 @@ final class RecoverCommand {
         }
     }
 
-    /** Refuses an unknown node: after a typing error, the node that was meant would count as lost. */
-    private static Set<NodeId> remainingNodes(String text, Path directory, OfflineGroups groups, PrintWriter out)
-            throws IOException {
+    private static Map<NodeId, Member> knownNodes(OfflineGroups groups) throws IOException {
         Map<NodeId, Member> known = new TreeMap<>();
         var unused = groups.forEach(
                 (group, data) -> data.configuration()
@@ -90,6 +93,11 @@ final class RecoverCommand {
                         .members()
                         .forEach(member -> known.put(member.id(), member)),
                 (group, reportedLater) -> {});
+        return known;
+    }
+
+    /** Refuses an unknown node: after a typing error, the node that was meant would count as lost. */
+    private static Set<NodeId> remainingNodes(String text, Path directory, Map<NodeId, Member> known) {
         Set<NodeId> remaining = new TreeSet<>(members(text, directory, known.values()));
         for (NodeId id : remaining) {
             if (!known.containsKey(id)) {
@@ -101,8 +109,6 @@ final class RecoverCommand {
             throw new IllegalArgumentException("this is the directory of " + self + ", which is not among " + remaining
                     + "; recover only the remaining members");
         });
-        known.keySet().removeAll(remaining);
-        out.println("remaining nodes " + remaining + ", lost nodes " + known.keySet());
         return remaining;
     }
 
@@ -167,7 +173,7 @@ final class RecoverCommand {
     private static void printPlan(OfflineData data, RecoveryPlan plan, PrintWriter out) {
         out.println("node         " + data.birth().self());
         out.println("last entry   index " + plan.last().index() + ", term "
-                + plan.last().term() + ": later entries are lost, all entries up to it are kept");
+                + plan.last().term() + ": later entries are lost, unless another remaining member has them");
         out.println("old cluster  " + plan.oldCluster());
         out.println("new cluster  " + plan.newCluster() + ", recovery "
                 + plan.configuration().recoveries());

@@ -25,7 +25,7 @@ public final class ProblemException extends IllegalArgumentException {
         }
     }
 
-    Problem problem() {
+    public Problem problem() {
         return problem;
     }
 }

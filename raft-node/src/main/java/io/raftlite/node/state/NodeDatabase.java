@@ -291,4 +291,12 @@ public final class NodeDatabase {
             logger.warn("{} [STATE] the database could not be closed cleanly", name, failure);
         }
     }
+
+    /** Returns the index of the database, which is ahead of the log for a while after it was received. */
+    public CompletableFuture<Long> index() {
+        return read(() -> {
+            long index = state.commitIndex();
+            return () -> index;
+        });
+    }
 }

@@ -451,6 +451,16 @@ public final class DataDirectory implements AutoCloseable {
         return identity.recovery().filter(QuorumRecovery::needsAllVotes).isPresent();
     }
 
+    IdentityFile identity() {
+        return identity;
+    }
+
+    /** Writes another identity, which counts when the directory is opened next, and returns it. */
+    Birth replace(IdentityFile next) throws IOException {
+        write(new FileDisk(directory, diskFailure::complete), next);
+        return next.current();
+    }
+
     /** Returns the random number that was chosen when this directory was created. */
     public long incarnation() {
         return identity.incarnation();

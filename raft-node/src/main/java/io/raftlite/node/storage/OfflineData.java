@@ -238,7 +238,7 @@ public final class OfflineData implements AutoCloseable {
         return state().map(OfflineData::latest);
     }
 
-    private static Configuration latest(RecoveredState state) {
+    static Configuration latest(RecoveredState state) {
         List<RecoveredState.ConfigurationAt> behind = state.configurations();
         return behind.isEmpty()
                 ? state.base().configuration()

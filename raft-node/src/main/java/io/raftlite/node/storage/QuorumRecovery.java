@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The result of a recovery from a lost quorum: the remaining members and their new cluster.
@@ -94,5 +95,21 @@ record QuorumRecovery(String cluster, Configuration configuration, List<String> 
     /** Returns whether {@code other} is from before this recovery. */
     boolean replaces(Configuration other) {
         return other.recoveries() < configuration.recoveries();
+    }
+
+    /** Returns this recovery of a log that is continued at a later entry than it had. */
+    QuorumRecovery endingAt(EntryId last) {
+        List<String> lines = new ArrayList<>(audit);
+        String line = lines.remove(lines.size() - 1);
+        lines.add(LAST.matcher(line).replaceFirst("last-index=" + last.index() + " last-term=" + last.term()));
+        return new QuorumRecovery(cluster, configuration, lines, needsAllVotes);
+    }
+
+    /** Returns the ids of the members before each recovery. */
+    List<String> formerMembers() {
+        return audit.stream()
+                .flatMap(line -> Stream.of(line.replaceFirst(".*? members=", "").split(",", -1)))
+                .filter(id -> !id.isEmpty())
+                .toList();
     }
 }

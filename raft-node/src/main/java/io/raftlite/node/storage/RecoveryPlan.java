@@ -55,17 +55,30 @@ public final class RecoveryPlan {
                         .map(recovery -> recovery.configuration().recoveries())
                         .orElse(0L));
         requireNew(identity, voters, old);
-        long recoveries = done + 1;
-        EntryId last = last(state);
+        Configuration forced = new Configuration(voters, List.of(), done + 1);
+        return of(identity, state, old, DirectoryRecovery.clusterId(identity.cluster(), forced), forced, time);
+    }
+
+    /** Returns the changes for a new cluster that the planner has chosen. */
+    static RecoveryPlan forcing(
+            IdentityFile identity, RecoveredState state, String cluster, Configuration forced, String time) {
+        return of(identity, state, OfflineData.latest(state), cluster, forced, time);
+    }
+
+    private static RecoveryPlan of(
+            IdentityFile identity,
+            RecoveredState state,
+            Configuration old,
+            String cluster,
+            Configuration forced,
+            String time) {
+        EntryId last = DirectoryRecovery.last(state);
         List<String> audit =
                 new ArrayList<>(identity.recovery().map(QuorumRecovery::audit).orElse(List.of()));
         audit.add("time=" + time + " cluster=" + identity.cluster() + " last-index=" + last.index() + " last-term="
                 + last.term() + " members="
                 + old.members().stream().map(member -> member.id().value()).collect(Collectors.joining(",")));
-        String ids = sorted.stream().map(NodeId::value).collect(Collectors.joining("\n"));
-        String cluster = ClusterId.of(String.join("\n", "", identity.cluster(), ids, String.valueOf(recoveries)));
-        QuorumRecovery recovery = new QuorumRecovery(cluster, new Configuration(voters, List.of(), recoveries), audit);
-        return new RecoveryPlan(identity, recovery, old, last);
+        return new RecoveryPlan(identity, new QuorumRecovery(cluster, forced, audit), old, last);
     }
 
     /** A second run would increase the count, and so give another cluster id than on the nodes where it ran once. */
@@ -78,12 +91,6 @@ public final class RecoveryPlan {
             throw new IllegalArgumentException("this was done already: the directory belongs to the recovered cluster "
                     + identity.cluster() + "; start the node");
         }
-    }
-
-    private static EntryId last(RecoveredState state) {
-        return state.tail().isEmpty()
-                ? state.base().last()
-                : state.tail().get(state.tail().size() - 1).id();
     }
 
     IdentityFile identity() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -173,6 +175,35 @@ class GroupsOfflineTest {
         assertThat(directory.resolve("A/groups/orders/identity")).exists();
         assertThat(ask("DELETE", "/api/v1/leftovers/orders")).contains("\"deleted\":true");
         assertThat(directory.resolve("A/groups/orders")).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void a_copy_that_missed_its_move_and_was_recovered_alone_never_leads() throws Exception {
+        found("A", "B", "C", "D", "E");
+        create("moved", "A", "B", "C");
+        create("stayed", "A", "B", "C");
+        nodes.get("C").close();
+        assertThat(nodes.get("A").move("moved", "C", "D", WAIT).get()).isTrue();
+        add("D", "moved", 10);
+        group("D", "moved").read(() -> true).get(1, MINUTES);
+        stop();
+        for (String id : List.of("C", "D", "E")) {
+            assertThat(run("recover", "--members", "C,D,E", "--data", data(id), "--yes"))
+                    .isZero();
+        }
+
+        start("C");
+        RaftNode outdated = group("C", "moved");
+        assertThatThrownBy(() -> add("C", "moved", 100)).hasCauseInstanceOf(RaftException.NotLeader.class);
+        start("D");
+        start("E");
+
+        await().atMost(WAIT).until(outdated::isStopping);
+        group("D", "moved").ready().get(1, MINUTES);
+        group("C", "stayed").ready().get(1, MINUTES);
+        assertThat(add("D", "moved", 0)).isEqualTo(13);
+        assertThat(add("C", "stayed", 0)).isEqualTo(3);
     }
 
     private String ask(String method, String path) throws Exception {

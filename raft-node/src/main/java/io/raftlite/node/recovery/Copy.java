@@ -1,0 +1,86 @@
+package io.raftlite.node.recovery;
+
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.node.storage.Birth;
+
+/**
+ * What one node has of one group.
+ *
+ * @param group its name; empty at a plain node
+ * @param groupId its id in the catalog; empty if the catalog has not made it
+ * @param birth the identity of the copy, with its current cluster id
+ * @param databaseIndex the index of a database, which is ahead of the log after it was received; 0 if there is none
+ * @param isPending whether the copy was recovered, and has no entry of a leader since
+ * @param mayLead whether its priority lets it start an election
+ */
+public record Copy(
+        String group,
+        String groupId,
+        Birth birth,
+        String address,
+        long incarnation,
+        Log log,
+        long databaseIndex,
+        boolean isPending,
+        boolean mayLead) {
+
+    /**
+     * The state of a log.
+     *
+     * @param configuration the latest one, committed or not
+     * @param baseIndex the index before its first entry
+     * @param committedId the id of the log; 0 until it is known to be committed
+     */
+    public record Log(
+            EntryId last, Configuration configuration, long configurationIndex, long baseIndex, long committedId) {
+
+        /** Returns whether it has no command. The first configuration of a founder, and an uncommitted id, may be those of a wiped disk. */
+        boolean isEmpty() {
+            boolean isUnfounded = configuration.recoveries() == 0 && committedId == 0;
+            return last.index() == 0 || (isUnfounded && last.index() <= Math.max(baseIndex, configurationIndex));
+        }
+    }
+
+    /** Returns the node of a member. Release 1.1 gave the members of a group ids with the path of that group. */
+    public static String nodeOf(NodeId member) {
+        return Addresses.isAddress(member.value()) ? Addresses.port(member.value()) : member.value();
+    }
+
+    String node() {
+        return nodeOf(birth.self());
+    }
+
+    String cluster() {
+        return birth.cluster();
+    }
+
+    EntryId last() {
+        return log.last;
+    }
+
+    Configuration configuration() {
+        return log.configuration;
+    }
+
+    boolean isEmpty() {
+        return log.isEmpty();
+    }
+
+    /** Returns whether a configuration means this disk, and not an earlier member with the same id. */
+    boolean isMemberOf(Configuration configuration) {
+        return configuration
+                .member(birth.self())
+                .filter(member -> member.incarnation() == 0 || member.incarnation() == incarnation)
+                .isPresent();
+    }
+
+    /** Returns the copy that another member is assumed to have, when it cannot be asked. */
+    Copy assumedAt(Member member) {
+        Birth other = new Birth(birth.clusterName(), birth.cluster(), member.id(), birth.initial());
+        return new Copy(group, groupId, other, member.address(), member.incarnation(), log, 0, isPending, true);
+    }
+}

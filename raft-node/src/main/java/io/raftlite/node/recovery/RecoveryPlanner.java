@@ -1,0 +1,162 @@
+package io.raftlite.node.recovery;
+
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.recovery.GroupDecision.Outcome;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Plans the recovery of all groups from the reports of the survivors. Pure: equal reports give an equal plan. */
+public final class RecoveryPlanner {
+
+    private final List<SurvivorReport> reports;
+    private final Set<String> lost;
+    private final Set<String> unseen;
+    private final Optional<Catalog.State> catalog;
+    private final SortedMap<String, List<Copy>> copies = new TreeMap<>();
+
+    private RecoveryPlanner(List<SurvivorReport> reports, Set<String> lost, Set<String> unseen) {
+        this.reports = reports.stream()
+                .sorted(Comparator.comparing(report -> report.self().id()))
+                .toList();
+        this.lost = lost;
+        this.unseen = unseen;
+        this.catalog = this.reports.stream()
+                .flatMap(report -> report.catalog().stream())
+                .max(Comparator.comparingLong(Catalog.State::index));
+        for (SurvivorReport report : this.reports) {
+            report.copies().forEach(copy -> copiesOf(copy.group()).add(copy));
+            report.unavailable().forEach(copy -> copiesOf(copy.group()));
+        }
+        catalog.ifPresent(state -> state.groups().keySet().forEach(this::copiesOf));
+    }
+
+    private List<Copy> copiesOf(String group) {
+        return copies.computeIfAbsent(group, name -> new ArrayList<>());
+    }
+
+    /**
+     * Returns a decision for each group, in the order of their names.
+     *
+     * @param lost the ids of the lost nodes
+     * @param unseen the ids of survivors without a report. They are assumed to have what the others have
+     */
+    public static List<GroupDecision> plan(List<SurvivorReport> reports, Set<String> lost, Set<String> unseen) {
+        return new RecoveryPlanner(reports, lost, unseen).plan();
+    }
+
+    private List<GroupDecision> plan() {
+        Optional<GroupDecision> nodes = copies.containsKey(Catalog.NAME)
+                ? Optional.of(decide(Catalog.NAME, Optional.empty()))
+                : Optional.empty();
+        List<GroupDecision> decisions =
+                copies.keySet().stream().map(group -> decide(group, nodes)).toList();
+        if (nodes.filter(GroupDecision::continues).isEmpty()) {
+            return decisions;
+        }
+        Map<String, Integer> load = new TreeMap<>();
+        decisions.forEach(decision -> decision.members().ids().forEach(node -> load.merge(node, 1, Integer::sum)));
+        List<GroupDecision> refilled = new ArrayList<>();
+        for (GroupDecision decision : decisions) {
+            refilled.add(refill(decision, nodes.get().members().ids(), load));
+        }
+        return refilled;
+    }
+
+    /** @param nodes the decision about the catalog, whose members are the nodes of the cluster */
+    private GroupDecision decide(String group, Optional<GroupDecision> nodes) {
+        List<String> unavailable = new ArrayList<>();
+        Set<String> survivors = new TreeSet<>(unseen);
+        for (SurvivorReport report : reports) {
+            survivors.add(report.self().id());
+            report.unavailable().stream()
+                    .filter(copy -> copy.group().equals(group)
+                            && !isDeleted(group, copy.groupId(), report.self().id(), nodes))
+                    .forEach(copy -> unavailable.add("at " + report.self().name() + ", " + copy.reason()));
+        }
+        Predicate<Copy> isDeleted = copy -> isDeleted(group, copy.groupId(), copy.node(), nodes);
+        Optional<GroupEntry> entry = catalog.flatMap(state -> state.group(group));
+        return new GroupPlanner(group, entry, withAssumed(copiesOf(group)), isDeleted, lost, survivors)
+                .decide(unavailable);
+    }
+
+    /** A catalog that lacks a group may only lag, so it takes a leftover, or a node that has left and gets none. */
+    private boolean isDeleted(String group, String id, String node, Optional<GroupDecision> nodes) {
+        if (id.isEmpty() || catalog.isEmpty()) {
+            return false;
+        }
+        return catalog.get()
+                .group(group)
+                .map(entry -> !entry.id().equals(id))
+                .orElseGet(() -> catalog.get().leftoversOf(group).anyMatch(leftover -> leftover.node()
+                                .equals(node))
+                        || nodes.filter(all ->
+                                        all.continues() && !all.former().ids().contains(node))
+                                .isPresent());
+    }
+
+    /** A learner without a recorded incarnation may lack its first entry, and could never vote. But the catalog keeps every node. */
+    private List<Copy> withAssumed(List<Copy> seen) {
+        List<Copy> all = new ArrayList<>(seen);
+        seen.stream().max(Comparator.comparing(Copy::last)).ifPresent(best -> best.configuration().members().stream()
+                .filter(member -> unseen.contains(Copy.nodeOf(member.id())) && !member.isForgetful())
+                .filter(member -> member.incarnation() != 0
+                        || best.configuration().isVoter(member.id())
+                        || best.group().equals(Catalog.NAME))
+                .forEach(member -> all.add(best.assumedAt(member))));
+        return all;
+    }
+
+    /** Chooses the survivors that bring a group of the catalog back to its number of voters. A move is left to the catalog. */
+    private GroupDecision refill(GroupDecision decision, Set<String> nodes, Map<String, Integer> load) {
+        Optional<GroupEntry> entry = catalog.flatMap(state -> state.group(decision.group()))
+                .filter(group -> group.move().isEmpty());
+        if (entry.isEmpty() || decision.source().isEmpty()) {
+            return decision;
+        }
+        int voters = formerVoters(decision, entry.get());
+        List<Member> spares = new ArrayList<>();
+        reports.stream()
+                .map(SurvivorReport::self)
+                .filter(node ->
+                        nodes.contains(node.id()) && !decision.members().ids().contains(node.id()))
+                .filter(node -> hasKind(node.id(), entry.get().kind()))
+                .sorted(Comparator.comparing((SurvivorReport.Node node) ->
+                                decision.outdated().contains(node.id()))
+                        .thenComparing(node -> load.getOrDefault(node.id(), 0)))
+                .limit(Math.max(0, voters - decision.members().voters()))
+                .forEach(node -> spares.add(Member.of(NodeId.of(node.id()), node.port(), Member.Kind.JOINING)));
+        spares.forEach(spare -> load.merge(spare.id().value(), 1, Integer::sum));
+        return spares.isEmpty() ? decision : decision.with(decision.order().withSpares(voters, spares));
+    }
+
+    /** After a part of an earlier plan was executed, only that plan, or the catalog, still knows the number. */
+    private int formerVoters(GroupDecision decision, GroupEntry entry) {
+        int planned = reports.stream()
+                .flatMap(report -> report.staged().stream())
+                .filter(order -> order.group().equals(decision.group()))
+                .mapToInt(GroupOrder::voters)
+                .max()
+                .orElse(0);
+        int listed = decision.outcome() == Outcome.RECOVERED
+                ? entry.members().voters().size()
+                : 0;
+        return Math.max(decision.former().voters(), Math.max(planned, listed));
+    }
+
+    private boolean hasKind(String node, String kind) {
+        return catalog.map(state -> state.nodes().get(node))
+                .filter(known -> known.kinds().contains(kind))
+                .isPresent();
+    }
+}

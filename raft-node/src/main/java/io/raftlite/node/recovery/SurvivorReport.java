@@ -1,0 +1,61 @@
+package io.raftlite.node.recovery;
+
+import io.raftlite.node.catalog.Catalog;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What a node knows that matters for a recovery.
+ *
+ * @param self the node itself
+ * @param isDurable whether it has a data directory
+ * @param unavailable the groups that have data at the node, but do not run
+ * @param catalog the catalog, as far as the node has applied it
+ * @param known the other nodes that it has heard of; one node may be listed with several addresses
+ * @param staged the orders that it has yet to complete
+ */
+public record SurvivorReport(
+        Node self,
+        boolean isDurable,
+        List<Copy> copies,
+        List<Unavailable> unavailable,
+        Optional<Catalog.State> catalog,
+        List<Node> known,
+        List<GroupOrder> staged) {
+
+    /** @param port the node's address, without the path of a group; empty if it is not known */
+    public record Node(String id, String name, String port) {}
+
+    /** A copy whose log cannot be examined. */
+    public record Unavailable(String group, String groupId, String reason) {}
+
+    /** Returns whether the node has no command of any log, as after it has lost its disk. */
+    boolean isEmpty() {
+        return unavailable.isEmpty() && copies.stream().allMatch(Copy::isEmpty);
+    }
+
+    /** Returns the id of each cluster that has continued after a recovery, or is about to, by the name of the cluster. */
+    Map<String, String> recoveredClusters() {
+        Map<String, String> clusters = new TreeMap<>();
+        for (Copy copy : copies) {
+            if (copy.configuration().recoveries() > 0) {
+                clusters.put(copy.birth().clusterName(), copy.cluster());
+            }
+            staged.stream()
+                    .filter(order ->
+                            order.group().equals(copy.group()) && order.forced().isPresent())
+                    .forEach(order -> clusters.put(copy.birth().clusterName(), order.cluster()));
+        }
+        return clusters;
+    }
+
+    /** Returns the highest number of recoveries among its copies. */
+    long recoveries() {
+        return copies.stream()
+                .mapToLong(copy -> copy.configuration().recoveries())
+                .max()
+                .orElse(0);
+    }
+}

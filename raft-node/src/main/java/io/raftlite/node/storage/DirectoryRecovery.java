@@ -1,0 +1,125 @@
+package io.raftlite.node.storage;
+
+import io.raftlite.Configuration;
+import io.raftlite.Entry;
+import io.raftlite.EntryId;
+import io.raftlite.NodeId;
+import io.raftlite.RecoveredState;
+import io.raftlite.SnapshotMeta;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Changes a data directory for the recovery from a lost quorum. Each change is atomic. */
+public final class DirectoryRecovery {
+
+    private DirectoryRecovery() {}
+
+    /** Returns the id of the cluster that continues another one with a forced configuration. */
+    public static String clusterId(String old, Configuration forced) {
+        String ids = forced.voters().stream().map(NodeId::value).collect(Collectors.joining("\n"));
+        return ClusterId.of(String.join("\n", "", old, ids, String.valueOf(forced.recoveries())));
+    }
+
+    /** Moves the directory of a stopped node to a new cluster. */
+    public static void force(OfflineData data, String cluster, Configuration forced) throws IOException {
+        data.carryOut(RecoveryPlan.forcing(data.identity(), data.state().orElseThrow(), cluster, forced, now()));
+    }
+
+    /** Moves a directory whose log has not started to a new cluster, closes it, and returns the identity with which to open it again. */
+    public static Birth force(DataDirectory data, String cluster, Configuration forced) throws IOException {
+        try (data) {
+            return data.replace(RecoveryPlan.forcing(data.identity(), data.log().recovered(), cluster, forced, now())
+                    .identity());
+        }
+    }
+
+    private static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** Makes a directory without entries that of a new member of a cluster; otherwise like {@link #force}. */
+    public static Birth join(DataDirectory data, String cluster) throws IOException {
+        try (data) {
+            Birth joining =
+                    new Birth(data.birth().clusterName(), cluster, data.birth().self(), Configuration.EMPTY);
+            return data.replace(new IdentityFile(joining, data.incarnation()));
+        }
+    }
+
+    /**
+     * Lets a recovered log begin at the index of its database, and closes the directory. The database was received from the leader, and
+     * the quorum was lost before the entries arrived. The sessions stay those of the received snapshot.
+     */
+    public static void skipTo(DataDirectory data, long index) throws IOException {
+        try (data) {
+            RecoveredState state = data.log().recovered();
+            SnapshotMeta base = state.base();
+            EntryId last = new EntryId(index, last(state).term());
+            IdentityFile identity = data.identity();
+            var unused = data.replace(new IdentityFile(
+                    identity.birth(),
+                    identity.incarnation(),
+                    identity.recovery().map(done -> done.endingAt(last))));
+            long timeMillis = state.tail().stream().mapToLong(Entry::timeMillis).reduce(base.timeMillis(), Math::max);
+            data.log()
+                    .begin(new SnapshotMeta(last, timeMillis, base.configurationIndex(), base.configuration()), out -> {
+                        try (InputStream content = data.log().snapshots().peek(base.last())) {
+                            content.transferTo(out);
+                        }
+                    });
+        }
+    }
+
+    /** Returns the last entry of a log. */
+    public static EntryId last(RecoveredState state) {
+        return state.tail().isEmpty()
+                ? state.base().last()
+                : state.tail().get(state.tail().size() - 1).id();
+    }
+
+    /** Returns whether a directory was recovered, and its log, which ends at {@code last}, has no entry of a leader since. */
+    public static boolean isPending(DataDirectory data, EntryId last) {
+        return isPending(data.identity(), last);
+    }
+
+    public static boolean isPending(OfflineData data) {
+        return isPending(data.identity(), last(data.state().orElseThrow()));
+    }
+
+    private static boolean isPending(IdentityFile identity, EntryId last) {
+        return identity.recovery()
+                .filter(recovery -> last.term() < recovery.lost().term())
+                .isPresent();
+    }
+
+    /** Returns the ids of the members before each recovery of a directory. */
+    public static List<String> formerMembers(DataDirectory data) {
+        return data.identity().recovery().map(QuorumRecovery::formerMembers).orElse(List.of());
+    }
+
+    /** Replaces a file of a directory durably. */
+    public static void writeFile(Path directory, String name, byte[] content) throws IOException {
+        Disk disk = new FileDisk(directory);
+        String temporary = name + ".new";
+        if (disk.list().contains(temporary)) {
+            disk.delete(temporary);
+        }
+        try (Disk.File file = disk.create(temporary)) {
+            file.write(0, ByteBuffer.wrap(content));
+            file.fsync();
+        }
+        disk.rename(temporary, name);
+        disk.fsyncDirectory();
+    }
+
+    /** Gives the files of a directory to its owner, after root has written one. */
+    public static void keepOwner(Path directory) throws IOException {
+        OwnerOnlyFiles.keepOwner(directory);
+    }
+}

@@ -1,0 +1,282 @@
+package io.raftlite.node.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Configuration;
+import io.raftlite.ConfigurationChange;
+import io.raftlite.EntryId;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.CatalogCommand;
+import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.catalog.Leftover;
+import io.raftlite.node.recovery.GroupDecision.Outcome;
+import io.raftlite.node.storage.Birth;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes are letters. In a configuration, a capital is a voter and a small letter a learner; a node's incarnation is its letter. */
+class RecoveryPlannerTest {
+
+    private static final String GROUP = "orders";
+
+    private final List<Copy> copies = new ArrayList<>();
+    private final List<SurvivorReport.Unavailable> unavailable = new ArrayList<>();
+    private final Catalog.State catalog = new Catalog.State(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), 9, 0);
+
+    private static Configuration configuration(String members, long recoveries) {
+        return new Configuration(
+                members.chars()
+                        .mapToObj(letter -> {
+                            String id = Character.toString(Character.toUpperCase(letter));
+                            Member.Kind kind = Character.isUpperCase(letter) ? Member.Kind.VOTER : Member.Kind.LEARNER;
+                            return new Member(NodeId.of(id), "http://" + id + ":1", kind, id.charAt(0));
+                        })
+                        .toList(),
+                List.of(),
+                recoveries);
+    }
+
+    private static SortedSet<String> nodes(String letters) {
+        return letters.chars().mapToObj(Character::toString).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private final class Disk {
+        private final String node;
+        private String group = GROUP;
+        private String cluster = "old";
+        private long incarnation;
+        private Configuration members;
+        private long configurationIndex = 2;
+        private long logId = 1;
+        private long databaseIndex;
+        private boolean isPending;
+        private boolean mayLead = true;
+
+        Disk(String node, String members) {
+            this.node = node;
+            this.incarnation = node.charAt(0);
+            this.members = configuration(members, 0);
+        }
+
+        Disk with(Consumer<Disk> change) {
+            change.accept(this);
+            return this;
+        }
+
+        Disk after(GroupDecision decision) {
+            cluster = decision.order().cluster();
+            members = decision.order().forced().orElseThrow();
+            isPending = true;
+            return this;
+        }
+
+        void endsAt(long index) {
+            copies.removeIf(copy -> copy.node().equals(node) && copy.group().equals(group));
+            Birth birth = new Birth("raft", cluster, NodeId.of(node), Configuration.EMPTY);
+            Copy.Log log = new Copy.Log(new EntryId(index, Math.min(index, 1)), members, configurationIndex, 0, logId);
+            String id = group.equals(GROUP) ? "id" : "";
+            copies.add(new Copy(
+                    group, id, birth, "http://" + node + ":1", incarnation, log, databaseIndex, isPending, mayLead));
+        }
+    }
+
+    private void list(String id, String members, long index) {
+        SortedMap<String, String> addresses = new TreeMap<>();
+        nodes(members).forEach(node -> addresses.put(node, "http://" + node + ":1"));
+        GroupEntry.Membership listed =
+                new GroupEntry.Membership("old", 0, index, addresses, nodes(members), new TreeSet<>());
+        catalog.groups().put(GROUP, new GroupEntry(GROUP, id, "store", addresses, 1, listed, Optional.empty()));
+    }
+
+    private GroupDecision plan(String lost) {
+        List<SurvivorReport> reports = nodes("ABCDE").stream()
+                .filter(node -> !lost.contains(node))
+                .map(node -> new SurvivorReport(
+                        new SurvivorReport.Node(node, node, "http://" + node + ":1"),
+                        true,
+                        copies.stream().filter(copy -> copy.node().equals(node)).toList(),
+                        node.equals("E") ? unavailable : List.of(),
+                        Optional.of(catalog),
+                        List.of(),
+                        List.of()))
+                .toList();
+        List<GroupDecision> decisions = RecoveryPlanner.plan(reports, nodes(lost), Set.of());
+        return decisions.get(decisions.size() - 1);
+    }
+
+    private static String summary(GroupDecision decision) {
+        return decision.outcome() + " from=" + decision.source().map(Copy::node).orElse("") + " members="
+                + String.join("", decision.members().ids()) + " outdated=" + String.join("", decision.outdated());
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a majority is left to Raft          | A  | B:ABC:2:9 C:ABC:2:7              | KEPT from=B members=BC outdated=
+            an empty voter still votes          | A  | B:ABC:2:9 C:ABC:0:0              | KEPT from=B members=BC outdated=
+            a sole voter continues              | AB | C:ABC:2:9                        | RECOVERED from=C members=C outdated=
+            a standby becomes the cluster       | ABC| D:ABCd:2:9                       | RECOVERED from=D members=D outdated=
+            a learner with more entries counts  | AB | C:ABCd:2:7 D:ABCd:2:9            | RECOVERED from=D members=CD outdated=
+            an empty learner gets no vote       | AB | C:ABCd:2:9 D::0:0                | RECOVERED from=C members=C outdated=D
+            a copy that missed its move ends    | AB | C:ABC:2:5 D:ABD:7:9              | RECOVERED from=D members=D outdated=C
+            a lagging copy of a live group ends | A  | B:BDE:7:9 C:ABC:2:5 D:BDE:7:9    | KEPT from=B members=BDE outdated=C
+            a removed leader keeps its writes   | AB | C:ABD:7:9 D:ABCd:5:6             | RECOVERED from=C members=CD outdated=
+            a removed member is not revived     | ABD| C:ABD:7:7                        | LOST from= members= outdated=C
+            """)
+    void the_copies_decide(String name, String lost, String disks, String expected) {
+        for (String disk : disks.split(" ", -1)) {
+            String[] parts = disk.split(":", -1);
+            new Disk(parts[0], parts[1])
+                    .with(own -> own.configurationIndex = Long.parseLong(parts[2]))
+                    .endsAt(Long.parseLong(parts[3]));
+        }
+
+        assertThat(summary(plan(lost))).isEqualTo(expected);
+    }
+
+    @Test
+    void the_catalog_keeps_a_copy_that_missed_its_move_from_being_revived() {
+        new Disk("C", "ABC").endsAt(5);
+        list("id", "ABD", 7);
+
+        assertThat(summary(plan("ABD"))).isEqualTo("LOST from= members= outdated=C");
+    }
+
+    @Test
+    void a_copy_that_missed_its_delete_is_not_revived() {
+        new Disk("C", "ABC").endsAt(5);
+        assertThat(plan("AB").outcome()).isEqualTo(Outcome.RECOVERED);
+
+        catalog.leftovers().add(new Leftover(GROUP, "C", 8, Long.MAX_VALUE, 2));
+        assertThat(plan("AB").outcome()).isEqualTo(Outcome.DELETED);
+
+        list("the next one", "AB", 2);
+        assertThat(summary(plan("AB"))).isEqualTo("LOST from= members= outdated=C");
+    }
+
+    @Test
+    void a_wiped_member_makes_no_majority() {
+        new Disk("B", "ABC").with(own -> own.incarnation = 1).endsAt(0);
+        new Disk("C", "ABC").endsAt(9);
+
+        assertThat(summary(plan("A"))).isEqualTo("RECOVERED from=C members=C outdated=B");
+    }
+
+    @Test
+    void nothing_is_chosen_between_two_logs() {
+        new Disk("C", "ABCDE").endsAt(9);
+        new Disk("D", "ABCDE").with(own -> own.logId = 3).endsAt(20);
+
+        assertThat(plan("ABE").outcome()).isEqualTo(Outcome.BLOCKED);
+    }
+
+    @Test
+    void a_copy_that_cannot_be_examined_blocks_the_recovery_of_its_group() {
+        new Disk("C", "ABCDE").endsAt(9);
+        unavailable.add(new SurvivorReport.Unavailable(GROUP, "id", "it has halted"));
+
+        assertThat(plan("ABD").note()).contains("at E, it has halted");
+        assertThat(plan("ABD").order().isEmpty()).isTrue();
+    }
+
+    @Test
+    void a_database_that_is_ahead_of_all_logs_continues_alone() {
+        new Disk("C", "ABCde").endsAt(9);
+        new Disk("D", "ABCde").with(own -> own.databaseIndex = 12).endsAt(6);
+
+        assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=D members=D outdated=C");
+    }
+
+    @Test
+    void the_plan_says_that_the_most_complete_copy_needs_a_priority() {
+        new Disk("D", "ABCd").with(own -> own.mayLead = false).endsAt(9);
+
+        assertThat(plan("ABC").note()).contains("priority above 0");
+    }
+
+    @Test
+    void a_repetition_finds_the_same_cluster_whichever_survivor_has_applied_the_plan() {
+        new Disk("C", "ABCd").endsAt(9);
+        new Disk("D", "ABCd").endsAt(7);
+        GroupDecision first = plan("AB");
+
+        new Disk("D", "").after(first).endsAt(7);
+        assertThat(plan("AB").order()).isEqualTo(first.order());
+
+        new Disk("D", "ABCd").endsAt(7);
+        new Disk("C", "").after(first).endsAt(9);
+        assertThat(plan("AB").order()).isEqualTo(first.order());
+    }
+
+    @Test
+    void a_plan_whose_first_election_lacks_a_vote_is_replaced() {
+        List.of("C", "D", "E").forEach(node -> new Disk(node, "ABCde").endsAt(9));
+        GroupDecision first = plan("AB");
+        List.of("C", "D").forEach(node -> new Disk(node, "").after(first).endsAt(9));
+
+        GroupDecision second = plan("ABE");
+
+        assertThat(summary(second)).isEqualTo("RECOVERED from=C members=CD outdated=");
+        assertThat(second.order().retired()).containsExactly(first.order().cluster());
+        assertThat(second.order().forced().orElseThrow().recoveries()).isEqualTo(2);
+    }
+
+    @Test
+    void a_copy_that_was_recovered_alone_is_retired_if_its_group_lives_elsewhere() {
+        new Disk("C", "ABC").endsAt(5);
+        GroupDecision alone = plan("AB");
+        new Disk("C", "").after(alone).endsAt(5);
+        List.of("D", "E").forEach(node -> new Disk(node, "ADE").endsAt(9));
+
+        GroupDecision decision = plan("AB");
+
+        assertThat(summary(decision)).isEqualTo("KEPT from=D members=DE outdated=C");
+        assertThat(decision.order().retired()).containsExactly(alone.order().cluster());
+    }
+
+    @Test
+    void survivors_that_have_the_kind_take_the_places_of_the_lost_members() {
+        for (String node : nodes("CDE")) {
+            new Disk(node, "ABCDE").with(own -> own.group = Catalog.NAME).endsAt(9);
+            catalog.nodes()
+                    .put(
+                            node,
+                            new CatalogCommand.Register(
+                                    node, node, new TreeSet<>(Set.of(node.equals("D") ? "other" : "store"))));
+        }
+        new Disk("C", "ABC").endsAt(9);
+        list("id", "ABC", 2);
+
+        GroupOrder order = plan("AB").order();
+
+        assertThat(order.nextSteps(configuration("C", 1)))
+                .containsExactly(new ConfigurationChange.Add(NodeId.of("E"), "http://E:1", true));
+        assertThat(order.nextSteps(configuration("CFG", 1))).isEmpty();
+    }
+
+    @Test
+    void a_new_disk_with_the_id_of_a_lost_member_is_not_removed() {
+        new Disk("B", "ABC").endsAt(9);
+        new Disk("C", "ABC").endsAt(9);
+        GroupOrder order = plan("A").order();
+        Configuration rejoined = Configuration.ofMembers(configuration("ABC", 0).members().stream()
+                .map(member -> member.boundTo(1))
+                .toList());
+
+        assertThat(order.nextSteps(configuration("ABC", 0)))
+                .containsExactly(new ConfigurationChange.Remove(NodeId.of("A")));
+        assertThat(order.nextSteps(rejoined)).isEmpty();
+    }
+}
