@@ -50,6 +50,8 @@ record ClientRequest(
 
     static final String SNAPSHOT = "/api/v1/snapshot";
 
+    static final String RECOVER = "/api/v1/recover";
+
     /** A node reads its whole state for a digest or a snapshot, which may be a database of many gigabytes. */
     private static final Duration WHOLE_STATE_TIMEOUT = Duration.ofMinutes(10);
 
@@ -130,7 +132,7 @@ record ClientRequest(
 
     /** Returns the timeout of one attempt, given the time that is left for all of them, and the usual timeout. */
     Duration attemptTimeout(Duration left, Duration usual) {
-        if (pathAndQuery.startsWith(DIGEST) || pathAndQuery.equals(SNAPSHOT)) {
+        if (pathAndQuery.startsWith(DIGEST) || pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals(RECOVER)) {
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
         }

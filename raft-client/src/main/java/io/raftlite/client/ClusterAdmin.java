@@ -372,6 +372,27 @@ public final class ClusterAdmin {
         return new GroupRequests(cluster).purge(name);
     }
 
+    /**
+     * Plans how the survivors continue without these nodes, and changes nothing. It needs no leader, and has ten minutes. With groups,
+     * it needs a client that is not that of a group.
+     *
+     * @param lost the ids, names or addresses of the nodes that are lost for good
+     * @throws Refused with the code {@code unsafe} if one of them responds with data, or another member does not respond
+     */
+    public Recovery planRecovery(Collection<String> lost) {
+        return new RecoveryRequests(cluster).plan(lost);
+    }
+
+    /**
+     * Has each survivor store a plan of {@link #planRecovery}, which it applies at its next start. Entries that only the lost nodes
+     * have are gone then, and those nodes must never start again with their data. After a failure, plan again and repeat this.
+     *
+     * @throws Refused with the code {@code conflict} if the plan is no longer what the survivors would do
+     */
+    public Recovery recover(Recovery plan) {
+        return new RecoveryRequests(cluster).stage(plan);
+    }
+
     private URI port(String id) {
         ClusterStatus status = status();
         return (status.needsGroup()

@@ -67,6 +67,7 @@ final class RaftClientCommand implements Callable<Integer> {
         SUBCOMMANDS.put("members", MembersCommand::new);
         SUBCOMMANDS.put("transfer", TransferCommand::new);
         SUBCOMMANDS.put("drain", DrainCommand::new);
+        SUBCOMMANDS.put("recover", RecoverCommand::new);
         SUBCOMMANDS.put("snapshot", SnapshotCommand::new);
         SUBCOMMANDS.put("backup", BackupCommand::new);
         SUBCOMMANDS.put("restore", RestoreCommand::new);

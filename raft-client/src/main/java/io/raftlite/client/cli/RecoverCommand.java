@@ -1,0 +1,112 @@
+package io.raftlite.client.cli;
+
+import io.raftlite.client.Recovery;
+import io.raftlite.client.Recovery.Outcome;
+import io.raftlite.client.text.DisplayText;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code recover}: lets the survivors continue after a majority was lost. */
+@Command(
+        name = "recover",
+        description =
+                "Lets the survivors continue after a majority was lost for good. Without --yes, it only prints the plan."
+                        + " Exit code 1 if a group does not continue.")
+final class RecoverCommand extends Subcommand {
+
+    @Option(
+            names = "--lost",
+            required = true,
+            split = ",",
+            paramLabel = "ID",
+            description = "the nodes that never return with their data")
+    private List<String> lost = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        CommandContext context = root().openWithoutGroup();
+        Recovery plan =
+                context.admin().planRecovery(lost.stream().map(String::strip).toList());
+        if (root().skipsConfirmation()) {
+            plan = context.admin().recover(plan);
+        }
+        context.print(plan, lines(plan));
+        return plan.isComplete() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
+    }
+
+    private List<String> lines(Recovery plan) {
+        List<String> lines = new ArrayList<>();
+        lines.add("lost: " + list(plan.lost()) + "; survivors: " + list(plan.survivors()));
+        plan.groups().forEach(group -> lines.add(line(group)));
+        if (plan.groups().stream().anyMatch(group -> !group.members().isEmpty())) {
+            lines.add("Afterwards the cluster tolerates "
+                    + (plan.tolerates() == 0
+                            ? "no further failure; raft-client doctor says how to add nodes."
+                            : DisplayText.count(plan.tolerates(), "further failure") + "."));
+        }
+        if (!root().skipsConfirmation()) {
+            lines.add("Nothing was changed. If the lost nodes are lost for good, repeat this with --yes.");
+        } else if (!plan.staged()) {
+            lines.add("Nothing was changed: there is nothing to recover.");
+        } else {
+            lines.add("The survivors have stored the plan. "
+                    + (plan.restart().isEmpty()
+                            ? "None needs a restart."
+                            : "Now restart " + list(plan.restart()) + " with the usual flags.")
+                    + " Never start " + list(plan.lost()) + " again with the old data.");
+        }
+        plan.groups().stream()
+                .filter(group -> group.outcome() == Outcome.LOST)
+                .forEach(group -> lines.addAll(steps(group, plan)));
+        return lines;
+    }
+
+    private static String line(Recovery.Group group) {
+        String members = "; members " + list(group.members()) + part("; removes ", group.removed())
+                + part("; adds ", group.added());
+        String outcome =
+                switch (group.outcome()) {
+                    case KEPT -> "keeps its majority, and loses nothing" + members;
+                    case RECOVERED ->
+                        "continues from the copy at " + group.source() + ", up to index " + group.lastIndex()
+                                + " of term " + group.lastTerm() + ", and loses any later entry" + members;
+                    case LOST ->
+                        "is LOST: no surviving member has its data" + part("; its members were ", group.removed());
+                    case BLOCKED -> "is NOT recovered";
+                    case DELETED -> "was deleted";
+                };
+        return (group.group().isEmpty() ? "the cluster" : group.group()) + " " + outcome
+                + part("; outdated copy at ", group.outdated()) + (group.note().isEmpty() ? "" : ": " + group.note());
+    }
+
+    private static List<String> steps(Recovery.Group group, Recovery plan) {
+        String name = group.group();
+        if (name.isEmpty() || name.equals("_catalog")) {
+            return List.of("Start a new cluster on empty directories, and restore a backup into it.");
+        }
+        if (group.kind().isEmpty()) {
+            return List.of(
+                    "To bring " + name + " back, let your program start it on empty directories, and then:",
+                    "  raft-client --group " + name + " restore FILE");
+        }
+        List<String> nodes = plan.survivors().stream()
+                .limit(Math.max(1, group.removed().size()))
+                .toList();
+        return List.of(
+                "To bring " + name + " back from a backup, after the restart:",
+                "  raft-client groups delete " + name + " --yes",
+                "  raft-client groups create " + name + " --kind " + group.kind() + " --on "
+                        + DisplayText.shellQuoted(String.join(",", nodes)),
+                "  raft-client --group " + name + " restore FILE");
+    }
+
+    private static String part(String label, List<String> nodes) {
+        return nodes.isEmpty() ? "" : label + list(nodes);
+    }
+
+    private static String list(List<String> nodes) {
+        return String.join(", ", nodes);
+    }
+}

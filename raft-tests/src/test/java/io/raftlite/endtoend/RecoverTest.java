@@ -1,0 +1,254 @@
+package io.raftlite.endtoend;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import io.raftlite.RaftException;
+import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.Recovery;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.RaftGroups;
+import io.raftlite.node.RaftNode;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The recovery from a lost majority, through the client, with nodes in this process. */
+class RecoverTest {
+
+    private static final Duration WAIT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, URI> addresses = new TreeMap<>();
+    private final Map<String, RaftNode> plain = new TreeMap<>();
+    private final Map<String, RaftGroups> hosts = new TreeMap<>();
+    private final List<RaftClient> clients = new ArrayList<>();
+    private boolean hasGroups;
+
+    private void found(String ids) throws Exception {
+        for (String id : ids.split(",", -1)) {
+            try (ServerSocket free = new ServerSocket(0)) {
+                addresses.put(id, URI.create("http://localhost:" + free.getLocalPort()));
+            }
+        }
+        start(ids);
+    }
+
+    private void start(String ids) throws Exception {
+        for (String id : ids.split(",", -1)) {
+            NodeConfig config = NodeConfig.builder("raft", id, addresses)
+                    .data(directory.resolve(id))
+                    .build();
+            if (hasGroups) {
+                hosts.put(id, RaftGroups.builder(config).stores().start());
+            } else {
+                plain.put(id, RaftNode.start(config));
+            }
+        }
+    }
+
+    private void stop(String ids) {
+        Stream.of(ids.split(",", -1)).parallel().forEach(id -> {
+            Optional.ofNullable(plain.get(id)).ifPresent(RaftNode::close);
+            Optional.ofNullable(hosts.get(id)).ifPresent(RaftGroups::close);
+        });
+    }
+
+    private void restart(String ids) throws Exception {
+        stop(ids);
+        start(ids);
+    }
+
+    private void wipe(String id) throws IOException {
+        Files.move(directory.resolve(id), directory.resolve(id + "-lost"));
+    }
+
+    @AfterEach
+    void stopAll() {
+        clients.forEach(RaftClient::close);
+        stop(String.join(",", addresses.keySet()));
+    }
+
+    /** Returns a new client: one from before a recovery would report that the cluster was replaced. */
+    private RaftClient client(String group) {
+        RaftClient all = RaftClient.builder()
+                .endpoints(List.copyOf(addresses.values()))
+                .timeout(WAIT)
+                .build();
+        RaftClient client = group.isEmpty() ? all : all.group(group);
+        clients.addAll(List.of(client, all));
+        return client;
+    }
+
+    private ClusterAdmin admin() {
+        return client("").admin();
+    }
+
+    private Recovery recover(String... lost) {
+        return admin().recover(admin().planRecovery(List.of(lost)));
+    }
+
+    private void write(String group, String value) throws Exception {
+        client(group).set("key", value).get(1, MINUTES);
+    }
+
+    private void assertValue(String group, String value) throws Exception {
+        assertThat(client(group).get("key").get(1, MINUTES)).contains(value);
+    }
+
+    private RaftNode member(String node, String group) {
+        await().atMost(WAIT)
+                .until(() -> !hasGroups || hosts.get(node).find(group).isPresent());
+        return hasGroups ? hosts.get(node).find(group).orElseThrow() : plain.get(node);
+    }
+
+    private void catchUp(String node, String group) throws Exception {
+        member(node, group).read(() -> true).get(1, MINUTES);
+    }
+
+    private void create(String group, String on) throws Exception {
+        assertThat(admin().createGroup(group, "store", List.of(on.split(",", -1)), WAIT))
+                .isTrue();
+        write(group, group);
+        for (String node : on.split(",", -1)) {
+            catchUp(node, group);
+        }
+    }
+
+    private void awaitVoters(String node, String group, String voters) {
+        await().atMost(WAIT).untilAsserted(() -> {
+            Configuration members = member(node, group).status().configuration();
+            assertThat(members.voters())
+                    .hasSameSizeAs(members.members())
+                    .map(NodeId::value)
+                    .containsExactly(voters.split(",", -1));
+        });
+    }
+
+    @Test
+    void a_survivor_continues_after_its_restart_and_wrong_lists_are_refused() throws Exception {
+        found("A,B,C");
+        write("", "kept");
+        catchUp("C", "");
+        stop("A");
+        assertThatThrownBy(() -> recover("A", "B")).hasMessageContaining("B responds");
+        stop("B");
+        assertThatThrownBy(() -> recover("A")).hasMessageContaining("B does not respond");
+        assertThatThrownBy(() -> recover("A", "B", "X")).hasMessageContaining("'X' is not one of the nodes");
+
+        assertThat(admin().planRecovery(List.of("A", "B")).staged()).isFalse();
+        assertThat(directory.resolve("C/recovery")).doesNotExist();
+        Recovery first = recover("A", addresses.get("B").toString());
+        assertThat(first.restart()).containsExactly("C");
+        assertThat(recover("A", "B")).isEqualTo(first);
+        restart("C");
+
+        assertValue("", "kept");
+        assertThat(admin().identity().id()).isEqualTo(first.groups().get(0).cluster());
+        assertThat(recover("A", "B").staged()).isFalse();
+    }
+
+    @Test
+    void a_lost_node_that_returns_before_the_restart_gets_no_majority_from_a_survivor() throws Exception {
+        found("A,B,C");
+        write("", "kept");
+        catchUp("C", "");
+        stop("A,B");
+        recover("A", "B");
+
+        start("A");
+
+        assertThatThrownBy(() -> plain.get("A").register().get(1, MINUTES))
+                .hasCauseInstanceOf(RaftException.NotLeader.class);
+    }
+
+    @Test
+    void lost_founders_on_empty_disks_join_whether_they_return_before_or_after_the_recovery() throws Exception {
+        found("A,B,C");
+        write("", "kept");
+        catchUp("C", "");
+        stop("A,B");
+        wipe("A");
+        wipe("B");
+        start("A");
+
+        assertThat(recover("A", "B").restart()).containsExactly("A", "C");
+        restart("A,C");
+        start("B");
+
+        awaitVoters("C", "", "A,B,C");
+        assertValue("", "kept");
+        restart("B");
+        catchUp("B", "");
+    }
+
+    @Test
+    @Tag("long")
+    void groups_end_healthy_on_the_survivors_and_survive_a_second_disaster() throws Exception {
+        hasGroups = true;
+        found("A,B,C,D,E");
+        create("kept", "A,C,D");
+        create("recovered", "A,B,C");
+        create("moved", "A,B,E");
+        create("gone", "A,B");
+        stop("E");
+        assertThat(admin().moveGroup("moved", "E", "D", WAIT)).isTrue();
+        write("moved", "after the move");
+        catchUp("D", "moved");
+        stop("A,B");
+        start("E");
+
+        Recovery plan = await().atMost(WAIT).ignoreExceptions().until(() -> recover("A", "B"), Recovery::staged);
+        assertThat(plan.groups())
+                .map(group -> group.group() + " " + group.outcome() + " " + group.members())
+                .containsExactly(
+                        "_catalog KEPT [C, D, E]",
+                        "gone LOST []",
+                        "kept KEPT [C, D]",
+                        "moved RECOVERED [D]",
+                        "recovered RECOVERED [C]");
+        restart("C");
+        await().atMost(WAIT)
+                .ignoreExceptions()
+                .until(() -> recover("A", "B").restart().equals(List.of("D")));
+        restart("D");
+
+        assertValue("moved", "after the move");
+        for (String group : List.of("kept", "moved", "recovered")) {
+            awaitVoters("C", group, "C,D,E");
+        }
+        assertThat(admin().deleteGroup("gone", WAIT)).isTrue();
+        create("gone", "C,D,E");
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(admin().examine().findings()).isEmpty());
+        await().atMost(WAIT).until(() -> Stream.of("C", "D", "E")
+                .noneMatch(id -> Files.exists(directory.resolve(id + "/recovery"))));
+
+        catchUp("E", "recovered");
+        stop("C,D");
+        assertThat(recover("C", "D").isComplete()).isTrue();
+        restart("E");
+        assertValue("recovered", "recovered");
+        create("later", "E");
+    }
+}
