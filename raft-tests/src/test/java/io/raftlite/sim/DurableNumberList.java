@@ -55,8 +55,8 @@ final class DurableNumberList implements DurableStateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, ByteBuffer command) {
-        return list.apply(index, command);
+    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+        return list.apply(index, timeMillis, command);
     }
 
     @Override

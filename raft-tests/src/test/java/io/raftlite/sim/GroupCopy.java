@@ -65,6 +65,11 @@ final class GroupCopy {
         return group.laterLogsWithUnrecordedLoss.contains(logId);
     }
 
+    /** Returns the id of its log. A copy that has just joined knows none yet, and forwards its writes to the latest log. */
+    long latestLogId() {
+        return logId != 0 || group.logs.isEmpty() ? logId : group.logs.get(group.logs.size() - 1);
+    }
+
     boolean runs() {
         return node != null && !node.isStopping();
     }

@@ -34,17 +34,16 @@ final class GroupHistory {
     /** The logs after the first that have lost the disk of a founder before the others had recorded it. */
     final List<Long> laterLogsWithUnrecordedLoss = new ArrayList<>();
 
-    /** For each log, by its first number, how many numbers it had at its latest acknowledgement. */
-    final Map<Long, Long> acknowledged = new HashMap<>();
+    /** The first number of each state that has acknowledged a write. */
+    final Set<Long> firstNumbers = new HashSet<>();
 
-    /** The hash of the numbers at each acknowledgement, by the first number and their count. */
-    final Map<List<Long>, Long> writes = new HashMap<>();
+    /** The states of the backups that it may have restored at an unknown index. */
+    final List<NumberList.Summary> mayBeRestored = new ArrayList<>();
 
-    /** The highest index at which the first log has acknowledged a write. */
-    long acknowledgedIndex;
+    private final Map<Long, LogHistory> histories = new HashMap<>();
 
-    /** The first number of the first log; 0 until that has acknowledged a write. */
-    long firstNumber;
+    /** Whether a restore may have undone writes. */
+    boolean mayRewind;
 
     /** The latest committed configuration of the first log. */
     Configuration committed = Configuration.EMPTY;
@@ -79,6 +78,11 @@ final class GroupHistory {
 
     long firstLog() {
         return logs.isEmpty() ? 0 : logs.get(0);
+    }
+
+    /** Returns the history of the log with an id; that of the first log also for 0. */
+    LogHistory log(long logId) {
+        return histories.computeIfAbsent(logId == firstLog() ? 0 : logId, none -> new LogHistory());
     }
 
     /** Returns the copy that a node has now. */

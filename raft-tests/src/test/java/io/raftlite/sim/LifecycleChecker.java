@@ -9,6 +9,7 @@ import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.MemoryVolume;
+import io.raftlite.replica.Applied;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Checks the safety of logs, copies and names in a {@link LifecycleRun}. A group is identified by its id, because a name is used again. */
@@ -31,16 +31,13 @@ final class LifecycleChecker {
     /** How long a node may need to act on a call that has reached it. */
     private static final long HALTING_NANOS = SECOND / 2;
 
-    private record Application(long index, NumberList.Summary after) {}
-
     /** A name in one cluster. A second log of the catalog is a second cluster. */
     private record Name(long catalogLog, String name) {}
 
     private final LifecycleRun run;
     private final CatalogChecker catalogs;
+    private final DataChecker data;
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
-    private final Map<Long, GroupHistory> submitted = new HashMap<>();
-    private final Map<Long, Application> applications = new HashMap<>();
 
     /** The groups of each name, in the order of their first acknowledgements. */
     private final Map<Name, List<GroupHistory>> bearers = new HashMap<>();
@@ -60,6 +57,19 @@ final class LifecycleChecker {
     LifecycleChecker(LifecycleRun run) {
         this.run = run;
         this.catalogs = new CatalogChecker(run, this);
+        this.data = new DataChecker(run, this);
+    }
+
+    DataChecker data() {
+        return data;
+    }
+
+    /** Begins with a new cluster, after all disks were wiped. It has the same flags, and so the same id. */
+    void forgetCluster() {
+        root = new GroupHistory(root.name, root.id, false);
+        groups.clear();
+        groups.put(root.id, root);
+        everRemoved.clear();
     }
 
     CatalogChecker catalogs() {
@@ -238,10 +248,11 @@ final class LifecycleChecker {
         run.count(LifecycleSituation.COPY_GIVEN_UP, true);
         SafetyChecker.require(
                 copy.host.volume().wasEverFull() || isOnDisk(copy), "a copy is destroyed at once: " + copy);
-        if (group.isDeleted || group.acknowledgedIndex == 0 || !group.isOfFirstLog(copy)) {
+        long acknowledgedIndex = group.log(group.firstLog()).acknowledgedIndex;
+        if (group.isDeleted || acknowledgedIndex == 0 || !group.isOfFirstLog(copy)) {
             return;
         }
-        long needed = Math.min(group.acknowledgedIndex, copy.durableIndex);
+        long needed = Math.min(acknowledgedIndex, copy.durableIndex);
         boolean hasOther = group.copies.stream()
                 .filter(other -> other.state != GroupCopy.State.GIVEN_UP)
                 .anyMatch(other -> group.isOfFirstLog(other) && other.durableIndex >= needed);
@@ -321,25 +332,10 @@ final class LifecycleChecker {
         return false;
     }
 
-    /** Checks that each member applies a number at the same index, and after the same numbers. */
-    void applied(LifecycleHost host, long number, long index, NumberList.Summary after) {
-        Application own = new Application(index, after);
-        Application first = applications.putIfAbsent(number, own);
-        GroupHistory group = submitted.get(number);
-        if (first != null && !first.equals(own)) {
-            GroupCopy copy = host.copy(group.name);
-            require(
-                    copy != null && copy.isOfExcusedLog(),
-                    group,
-                    "members of one log have different data",
-                    group + " at " + host.id() + " has " + own + ", not " + first);
-        }
-    }
-
-    /** Records that a write begins, and returns what checks its index and result, if it is acknowledged. */
-    BiConsumer<Long, NumberList.Summary> writes(GroupCopy copy, long number) {
+    /** Records that a write begins, and returns what checks its acknowledgement. */
+    Consumer<Applied> writes(GroupCopy copy, long number) {
         GroupHistory group = copy.group;
-        submitted.put(number, group);
+        Consumer<Applied> ofData = data.writes(copy, number);
         List<GroupHistory> earlier = bearers(copy);
         boolean hasSuccessor = earlier.contains(group)
                 && earlier.subList(earlier.indexOf(group) + 1, earlier.size()).stream()
@@ -347,7 +343,7 @@ final class LifecycleChecker {
         boolean isDeleteDone = group.isDeleteDone;
         boolean mayNotKnow = mayNotKnowOfDelete(copy);
         boolean mustHalt = mustHalt(copy);
-        return (index, result) -> {
+        return applied -> {
             require(!mustHalt, group, "a founder serves alone after a member has called it wiped", copy);
             if (mayNotKnow && (isDeleteDone || hasSuccessor)) {
                 run.count("excused at a removed node that reaches no member");
@@ -360,16 +356,13 @@ final class LifecycleChecker {
             if (!known.contains(group) && !(mayNotKnow && !known.isEmpty())) {
                 known.add(group);
             }
-            acknowledged(copy, index, result);
+            ofData.accept(applied);
         };
     }
 
     /** Returns the groups that have had the name of a copy, in the cluster that its log was founded in. */
     private List<GroupHistory> bearers(GroupCopy copy) {
-        List<Long> logs = copy.group.logs;
-        // A copy that has just joined knows no log yet, and forwards its writes.
-        long log = copy.logId != 0 || logs.isEmpty() ? copy.logId : logs.get(logs.size() - 1);
-        long catalogLog = catalogLogs.getOrDefault(log, catalogLogAt(copy.host));
+        long catalogLog = catalogLogs.getOrDefault(copy.latestLogId(), catalogLogAt(copy.host));
         return bearers.computeIfAbsent(new Name(catalogLog, copy.group.name), none -> new ArrayList<>());
     }
 
@@ -393,34 +386,5 @@ final class LifecycleChecker {
         return copy.group.isDeleted
                 && now - since < LEARNING_NANOS
                 && copy.group.copies.stream().anyMatch(one -> everRemoved.contains(one.id()));
-    }
-
-    private void acknowledged(GroupCopy copy, long index, NumberList.Summary result) {
-        GroupHistory group = copy.group;
-        boolean isOtherLog = !group.acknowledged.isEmpty() && !group.acknowledged.containsKey(result.first());
-        require(!isOtherLog || group.mayHaveSecondLog, group, "two logs of one group acknowledge writes", copy);
-        group.acknowledged.merge(result.first(), result.count(), Math::max);
-        Long other = group.writes.put(List.of(result.first(), result.count()), result.hash());
-        require(
-                other == null || copy.isOfExcusedLog(),
-                group,
-                "a group acknowledges two writes at one index",
-                copy + " at " + index);
-        if (copy.logId == group.firstLog() && (group.firstNumber == 0 || group.firstNumber == result.first())) {
-            group.firstNumber = result.first();
-            group.acknowledgedIndex = Math.max(group.acknowledgedIndex, index);
-        }
-    }
-
-    /** Records that a linearizable read begins, and returns what checks its result. */
-    Consumer<NumberList.Summary> reads(GroupCopy copy) {
-        GroupHistory group = copy.group;
-        long first = group.firstNumber;
-        long count = group.acknowledged.getOrDefault(first, 0L);
-        return result -> {
-            boolean isOfOtherLog = group.mayHaveSecondLog && copy.logId != group.firstLog();
-            boolean hasAll = count == 0 || (result.first() == first && result.count() >= count);
-            require(hasAll || isOfOtherLog, group, "a read lacks acknowledged writes", copy + " returns " + result);
-        };
     }
 }

@@ -23,7 +23,7 @@ final class LifecycleClient {
      */
     record Target(String id, long index) {}
 
-    private static final NodeId SELF = NodeId.of("operator");
+    static final NodeId SELF = NodeId.of("operator");
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final int ATTEMPTS = 4;
     private static final Headers JSON = Headers.of("Content-Type", "application/json");
@@ -85,7 +85,7 @@ final class LifecycleClient {
      * @param fields more fields of the body, each after a comma
      */
     boolean members(GroupHistory group, String change, NodeId node, String fields) {
-        String prefix = group.name.equals(LifecycleProgram.PLAIN) ? "" : "/groups/" + group.name;
+        String prefix = prefix(group);
         String url = change.equals("add") ? ",\"url\":\"" + SimSockets.address(node) + prefix + "\"" : "";
         String body = "{\"change\":\"" + change + "\",\"id\":\"" + node + "\"" + url + fields + "}";
         Supplier<NodeId> nodes = () -> group.committed.members().isEmpty()
@@ -93,6 +93,11 @@ final class LifecycleClient {
                 : run.operator().preferRunning(group.committed.voters());
         return repeat(new Request("POST", prefix + "/api/v1/members", body, "", null), nodes)
                 .isOk();
+    }
+
+    /** Returns what the paths of a group's routes begin with. */
+    static String prefix(GroupHistory group) {
+        return group.name.equals(LifecycleProgram.PLAIN) ? "" : "/groups/" + group.name;
     }
 
     /** Deletes a copy that belongs to no group, as {@code groups prune} does. */

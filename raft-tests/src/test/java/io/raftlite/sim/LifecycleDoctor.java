@@ -238,10 +238,7 @@ final class LifecycleDoctor {
             if (member.kind() == Member.Kind.JOINING || status.configuration().isJoint()) {
                 return "a change of members does not end: " + group + " has " + status.configuration();
             }
-            long count = group.acknowledged.getOrDefault(group.firstNumber, 0L);
-            if (count > 0
-                    && (copy.machine.summary().first() != group.firstNumber
-                            || copy.machine.summary().count() < count)) {
+            if (!group.name.equals(Catalog.NAME) && !checker.data().isComplete(copy)) {
                 return "a member lacks acknowledged writes: " + copy;
             }
         }

@@ -28,7 +28,8 @@ class LifecycleFaultsTest {
 
     private static final int REPORTED_EVENTS = 150;
 
-    private static final List<String> REFUSALS = List.of("conflict", "invalid-change", "no-leader", "catalog-changed");
+    private static final List<String> REFUSALS =
+            List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
 
     @Test
     void nodes_keep_their_guarantees_while_they_are_operated() {
@@ -54,8 +55,10 @@ class LifecycleFaultsTest {
             assertThat(totals.keySet())
                     .containsAll(names("", LifecycleSituation.values()))
                     .containsAll(names("operation ", LifecycleOperator.Operation.values()))
+                    .containsAll(names("operation ", LifecycleBackups.Operation.values()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
-                    .containsAll(names("refusal ", REFUSALS.toArray()));
+                    .containsAll(names("refusal ", REFUSALS.toArray()))
+                    .contains("rejection RESTORED");
         }
     }
 

@@ -4,6 +4,7 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import io.raftlite.http.Links;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeException;
@@ -136,7 +137,8 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public boolean explains(String line, Throwable cause) {
-        return hasExcuse();
+        // A backup fails if its leader is lost.
+        return hasExcuse() || (cause instanceof RaftException && line.startsWith("cannot send a response"));
     }
 
     /** Restarts the process a while after one of its groups has halted. */

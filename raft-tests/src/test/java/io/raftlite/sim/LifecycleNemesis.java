@@ -86,14 +86,25 @@ final class LifecycleNemesis {
         }
     }
 
+    /** Often injects a fault at the leader of a group, or at the copy that gets a backup, during any step of the restore. */
+    void aimAtRestore(GroupCopy receiver) {
+        if (random.happens(2 * run.settings().aimed())) {
+            GroupCopy target = receiver.group.copies.stream()
+                    .filter(other -> other.runs() && other.status.isLeader() && random.happens(0.7))
+                    .findFirst()
+                    .orElse(receiver);
+            run.eventQueue().in(random.between(0, 30) * roundNanos(), () -> inject(target.host, target));
+        }
+    }
+
     private void injectSoon(LifecycleHost host, GroupCopy copy) {
-        long roundNanos = run.settings()
-                .baseline()
-                .maxDelay()
-                .plus(run.settings().baseline().maxFlush())
-                .toNanos();
         run.eventQueue()
-                .in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos), () -> inject(host, copy));
+                .in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos()), () -> inject(host, copy));
+    }
+
+    private long roundNanos() {
+        Faults baseline = run.settings().baseline();
+        return baseline.maxDelay().plus(baseline.maxFlush()).toNanos();
     }
 
     boolean isNetworkSlow() {

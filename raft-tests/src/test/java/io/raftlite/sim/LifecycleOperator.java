@@ -137,7 +137,7 @@ final class LifecycleOperator {
                 checker.nodes(), node -> !run.host(node).isAwake() || root.hasLostDisk(node, root.committed), 0.6);
     }
 
-    private boolean create(String name) {
+    boolean create(String name) {
         List<NodeId> on = new ArrayList<>(checker.nodes());
         int size = random.oneOf(List.of(1, 2, 3, 3, 3, 3, 5));
         while (on.size() > size) {

@@ -123,10 +123,10 @@ final class LifecycleProgram {
 
     private StateMachine machine(String name) {
         SimJvm own = SimJvm.current();
-        NumberList list = new NumberList((number, index, after) -> {
+        NumberList list = new NumberList(step -> {
             if (!own.hasEnded()) {
                 // The node would catch the violation.
-                run.eventQueue().in(0, () -> run.checker().applied(host, number, index, after));
+                run.eventQueue().in(0, () -> run.checker().data().applied(host, step));
             }
         });
         machines.put(name, list);

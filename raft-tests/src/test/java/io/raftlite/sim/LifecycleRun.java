@@ -4,10 +4,7 @@ import static io.raftlite.sim.FaultContext.MILLI;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
-import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.replica.Applied;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -44,9 +39,10 @@ final class LifecycleRun implements SimWorld {
     private final SimSockets sockets;
     private final LifecycleOperator operator;
     private final LifecycleNemesis nemesis;
+    private final LifecycleWorkload workload;
+    private final LifecycleBackups backups;
     private final Lots random;
     private boolean hasFaults = true;
-    private long written;
 
     LifecycleRun(long seed) {
         this.settings = LifecycleSettings.of(seed);
@@ -55,6 +51,8 @@ final class LifecycleRun implements SimWorld {
         this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
         this.nemesis = new LifecycleNemesis(this, new Lots(seed, "nemesis"));
         this.random = new Lots(seed, "clients");
+        this.workload = new LifecycleWorkload(this, random);
+        this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
@@ -79,17 +77,31 @@ final class LifecycleRun implements SimWorld {
     }
 
     private void begin() {
-        for (int number = 0; number < settings.founders() + settings.joiners(); number++) {
-            LifecycleHost host = host(NodeId.of(LifecycleSettings.IDS.get(number)));
-            NodeId contact = number < settings.founders() ? null : NodeId.of(random.oneOf(settings.founderIds()));
-            host.install(contact, random.between(0, random.happens(0.1) ? settings.faultsNanos() / 2 : 2 * SECOND));
-        }
+        install(settings.faultsNanos() / 2);
         for (int i = 0; i < settings.operators(); i++) {
             operator.start();
         }
         nemesis.start();
         tick();
-        useGroups();
+        workload.start();
+        backups.start();
+    }
+
+    /** @param lateNanos the longest delay of a late node */
+    private void install(long lateNanos) {
+        for (int number = 0; number < settings.founders() + settings.joiners(); number++) {
+            LifecycleHost host = host(NodeId.of(LifecycleSettings.IDS.get(number)));
+            NodeId contact = number < settings.founders() ? null : NodeId.of(random.oneOf(settings.founderIds()));
+            host.install(contact, random.between(0, random.happens(0.1) ? lateNanos : 2 * SECOND));
+        }
+    }
+
+    /** Loses all disks, and starts the first nodes again with their usual flags. */
+    void foundAgain() {
+        note(() -> "all disks are lost");
+        hosts.values().forEach(LifecycleHost::retire);
+        checker.forgetCluster();
+        install(10 * SECOND);
     }
 
     private void tick() {
@@ -97,84 +109,9 @@ final class LifecycleRun implements SimWorld {
         eventQueue.in(SECOND, this::tick);
     }
 
-    /** Writes or reads at any copy that runs, also at those of deleted groups. */
-    private void useGroups() {
-        if (!hasFaults) {
-            return;
-        }
-        List<GroupCopy> copies = runningCopies();
-        if (!copies.isEmpty() && random.happens(0.8)) {
-            var unused = write(random.oneOf(copies), random.happens(0.3));
-        } else if (!copies.isEmpty()) {
-            read(random.oneOf(copies));
-        }
-        eventQueue.in(random.between(0, settings.writePauseNanos()), this::useGroups);
-    }
-
-    private List<GroupCopy> runningCopies() {
-        return hosts.values().stream()
-                .flatMap(host -> host.copies().stream())
-                .filter(copy -> copy.runs() && !copy.group.name.equals(Catalog.NAME))
-                .toList();
-    }
-
-    /** Clients wait for a leader, so its first commands follow its election at once. */
     void elected(GroupCopy leader) {
         nemesis.aimAt(leader);
-        if (hasFaults && !leader.group.name.equals(Catalog.NAME) && random.happens(0.7)) {
-            eventQueue.in(0, () -> {
-                if (leader.runs()) {
-                    var unused = write(leader, false);
-                }
-            });
-        }
-    }
-
-    /**
-     * Returns a future that completes with whether the write was acknowledged.
-     *
-     * @param isOfProgram whether it is a call of the node's program, which retries, or that of an HTTP request
-     */
-    private CompletableFuture<Boolean> write(GroupCopy copy, boolean isOfProgram) {
-        long number = ++written;
-        RaftNode node = copy.node;
-        BiConsumer<Long, NumberList.Summary> check = checker.writes(copy, number);
-        ByteBuffer command = NumberList.command(number);
-        return call(
-                copy,
-                () -> isOfProgram ? node.submit(command) : node.served().calls().submit(command),
-                applied -> {
-                    note(() -> copy + " acknowledges " + number + " at index " + applied.index());
-                    count(LifecycleSituation.WRITE_DURING_FAULTS, hasFaults);
-                    count(LifecycleSituation.PLAIN_NODE_WRITTEN, settings.isPlain());
-                    count(LifecycleSituation.FIXED_GROUP_WRITTEN, !settings.isPlain() && !copy.group.isRunTime);
-                    check.accept(applied.index(), NumberList.Summary.of(applied.result()));
-                });
-    }
-
-    private void read(GroupCopy copy) {
-        RaftNode node = copy.node;
-        Consumer<NumberList.Summary> check = checker.reads(copy);
-        var unused = call(copy, () -> node.served().calls().read(NumberList.command(0)), applied -> {
-            count(LifecycleSituation.READ, true);
-            check.accept(NumberList.Summary.of(applied.result()));
-        });
-    }
-
-    private CompletableFuture<Boolean> call(
-            GroupCopy copy, Supplier<CompletableFuture<Applied>> call, Consumer<Applied> check) {
-        CompletableFuture<Boolean> isDone = new CompletableFuture<>();
-        SimJvm jvm = copy.host.jvm();
-        jvm.enterIn(0, () -> {
-            var unused = call.get().whenComplete((applied, failure) -> {
-                if (failure == null && !jvm.hasEnded()) {
-                    // Check in an event of its own, because a future would swallow the violation.
-                    eventQueue.in(0, () -> check.accept(applied));
-                }
-                isDone.complete(failure == null);
-            });
-        });
-        return isDone;
+        workload.elected(leader);
     }
 
     private void endFaults() {
@@ -197,18 +134,18 @@ final class LifecycleRun implements SimWorld {
                 if (!group.name.equals(Catalog.NAME) && !doctor.isBeyondRepair(group)) {
                     GroupCopy copy =
                             group.copyAt(random.oneOf(group.committed.voters())).orElseThrow();
-                    CompletableFuture<Boolean> isDone = write(copy, true);
+                    CompletableFuture<Boolean> isDone = workload.write(copy, true);
                     threads.await(isDone::isDone, 15 * SECOND);
                     checker.require(isDone.getNow(false), group, "a group at rest takes no write", copy);
                 }
             }
         }
         // Copies outside of the cluster must have stopped by now.
-        if (runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
+        if (workload.runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
             threads.sleep(calmNanos + LifecycleChecker.LEARNING_NANOS + 5 * SECOND - eventQueue.now());
         }
-        for (GroupCopy copy : runningCopies()) {
-            var unused = write(copy, false);
+        for (GroupCopy copy : workload.runningCopies()) {
+            var unused = workload.write(copy, false);
         }
         threads.sleep(SECOND);
     }

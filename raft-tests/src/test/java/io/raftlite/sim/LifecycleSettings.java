@@ -57,7 +57,8 @@ record LifecycleSettings(
         MemoryVolume.Sizes sizes,
         SimWorld.Connections connections,
         long maxThreadNanos,
-        double shortages) {
+        double shortages,
+        DisasterSettings disasters) {
     /** The founders come first. There are few ids, so that they are used again. */
     static final List<String> IDS = List.of("A", "B", "C", "D", "E", "F");
 
@@ -122,11 +123,12 @@ record LifecycleSettings(
                         random.oneOf(List.of(0.0, 0.0, 0.1)),
                         random.oneOf(List.of(0.0, 0.0, 0.0, 0.002))),
                 random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
-                random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)));
+                random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)),
+                DisasterSettings.of(seed));
     }
 
     /** Returns at least one of the kinds, each one to four times. */
-    private static <T> List<T> some(Lots random, List<T> kinds) {
+    static <T> List<T> some(Lots random, List<T> kinds) {
         double share = random.oneOf(List.of(0.15, 0.3, 0.6));
         List<T> chosen = new ArrayList<>(List.of(random.oneOf(kinds)));
         for (T kind : kinds) {

@@ -7,11 +7,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * The state machine of a {@link LifecycleRun}: a list of numbers, each of which is written only once in a run. So the list shows
+ * The state machine of a {@link LifecycleRun}: a list of numbers, each of which is sent to only one group. So the list shows
  * which log has made it, whatever ids the nodes give to their logs.
  */
 final class NumberList implements StateMachine {
@@ -19,24 +21,43 @@ final class NumberList implements StateMachine {
      * The result of each command and query.
      *
      * @param first the first number, which identifies the log; 0 if there is none
-     * @param hash of all numbers, in their order
+     * @param hash of all numbers with their indexes, in their order
+     * @param index of the last number
+     * @param timeMillis the log time of the last number
      */
-    record Summary(long first, long count, long hash) {
+    record Summary(long first, long count, long hash, long index, long timeMillis) {
+        static final Summary EMPTY = new Summary(0, 0, 0, 0, 0);
+        static final int BYTES = 5 * Long.BYTES;
+
         static Summary of(ByteBuffer bytes) {
             ByteBuffer in = bytes.duplicate();
-            return new Summary(in.getLong(), in.getLong(), in.getLong());
+            return new Summary(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        }
+
+        ByteBuffer encode() {
+            return ByteBuffer.allocate(BYTES)
+                    .putLong(first)
+                    .putLong(count)
+                    .putLong(hash)
+                    .putLong(index)
+                    .putLong(timeMillis)
+                    .flip();
         }
     }
 
-    interface Listener {
-        void applied(long number, long index, Summary after);
-    }
+    /** Begins a snapshot, so that the checker finds it in a backup of any format. */
+    private static final String MARK = "numbers:";
 
-    private final Listener listener;
+    private static final long SCHEMA = 1;
+
+    /** The polynomial of CRC32C. Adding it to any bytes changes no checksum over them. */
+    private static final long POLYNOMIAL = 0xF176EC0501L;
+
+    private final Consumer<LogHistory.Step> listener;
     private final List<Long> numbers = new ArrayList<>();
-    private long hash;
+    private Summary summary = Summary.EMPTY;
 
-    NumberList(Listener listener) {
+    NumberList(Consumer<LogHistory.Step> listener) {
         this.listener = listener;
     }
 
@@ -44,39 +65,53 @@ final class NumberList implements StateMachine {
         return ByteBuffer.allocate(Long.BYTES).putLong(0, number);
     }
 
+    /** Returns the state in a backup. */
+    static Summary summaryIn(byte[] backup) {
+        return Summary.of(ByteBuffer.wrap(backup).position(afterMark(backup)));
+    }
+
+    /** Returns an intact backup that this machine cannot read. */
+    static byte[] withNewerSchema(byte[] backup) {
+        return ByteBuffer.wrap(backup.clone())
+                .putLong(afterMark(backup) + Summary.BYTES, SCHEMA ^ POLYNOMIAL)
+                .array();
+    }
+
+    private static int afterMark(byte[] backup) {
+        int position = new String(backup, StandardCharsets.ISO_8859_1).indexOf(MARK);
+        SafetyChecker.require(position >= 0, "a backup has no state: " + backup.length + " bytes");
+        return position + MARK.length();
+    }
+
     Summary summary() {
-        return new Summary(numbers.isEmpty() ? 0 : numbers.get(0), numbers.size(), hash);
+        return summary;
     }
 
     @Override
-    public ByteBuffer apply(long index, ByteBuffer command) {
+    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
         long number = command.getLong(command.position());
-        add(number);
-        listener.applied(number, index, summary());
-        return query(command);
-    }
-
-    private void add(long number) {
+        Summary before = summary;
         numbers.add(number);
-        hash = Lots.with(hash, number);
+        summary = new Summary(
+                numbers.get(0), numbers.size(), Lots.with(Lots.with(before.hash, number), index), index, timeMillis);
+        listener.accept(new LogHistory.Step(number, index, before, summary));
+        return summary.encode();
     }
 
     @Override
     public ByteBuffer query(ByteBuffer query) {
-        Summary summary = summary();
-        return ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(summary.first)
-                .putLong(summary.count)
-                .putLong(summary.hash)
-                .flip();
+        return summary.encode();
     }
 
     @Override
     public Snapshot snapshot() {
         List<Long> copy = List.copyOf(numbers);
+        byte[] head = summary.encode().array();
         return stream -> {
             DataOutputStream out = new DataOutputStream(stream);
-            out.writeInt(copy.size());
+            out.writeBytes(MARK);
+            out.write(head);
+            out.writeLong(SCHEMA);
             for (long number : copy) {
                 out.writeLong(number);
             }
@@ -87,13 +122,19 @@ final class NumberList implements StateMachine {
     public void restore(InputStream snapshot) throws IOException {
         DataInputStream in = new DataInputStream(snapshot);
         clear();
-        for (int left = in.readInt(); left > 0; left--) {
-            add(in.readLong());
+        in.skipNBytes(MARK.length());
+        summary = Summary.of(ByteBuffer.wrap(in.readNBytes(Summary.BYTES)));
+        if (in.readLong() != SCHEMA) {
+            // The state has changed by now, as in a machine that fails halfway.
+            throw new IOException("the numbers have a newer schema");
+        }
+        while (numbers.size() < summary.count) {
+            numbers.add(in.readLong());
         }
     }
 
     void clear() {
         numbers.clear();
-        hash = 0;
+        summary = Summary.EMPTY;
     }
 }

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -105,7 +106,17 @@ final class SimExchange extends ServerConnection {
         return switch (method.getName()) {
             case "read" -> read((ByteBuffer) arguments[0]);
             case "transferTo" -> (long) read(ByteBuffer.allocate(request.remaining()));
-            case "write" -> write((ByteBuffer) arguments[0]);
+            case "write", "writeFinal" -> {
+                isWritten |= method.getName().equals("writeFinal");
+                if (arguments[0] instanceof ByteBuffer[] parts) {
+                    yield Arrays.stream(parts)
+                            .skip((int) arguments[1])
+                            .limit((int) arguments[2])
+                            .mapToLong(this::write)
+                            .sum();
+                }
+                yield write((ByteBuffer) arguments[0]);
+            }
             case "terminateWrites" -> {
                 isWritten = true;
                 yield null;

@@ -9,6 +9,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
@@ -126,7 +127,11 @@ public final class SimFiles {
     }
 
     public static String readString(Path file) throws IOException {
-        return new String(readAllBytes(file), StandardCharsets.UTF_8);
+        return readString(file, StandardCharsets.UTF_8);
+    }
+
+    public static String readString(Path file, Charset charset) throws IOException {
+        return new String(readAllBytes(file), charset);
     }
 
     public static long copy(Path file, OutputStream out) throws IOException {

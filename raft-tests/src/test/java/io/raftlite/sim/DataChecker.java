@@ -1,0 +1,166 @@
+package io.raftlite.sim;
+
+import io.raftlite.replica.Applied;
+import io.raftlite.sim.LogHistory.Step;
+import io.raftlite.sim.NumberList.Summary;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Checks the data of the groups in a {@link LifecycleRun}: what members apply, and what writes, reads, backups and restores report.
+ *
+ * <p>A state machine cannot tell a restore from a snapshot. So a write may begin with the state of any backup that was sent to its
+ * group, until the response says at which index that was restored, or that it was refused.
+ */
+final class DataChecker {
+    /** A write that a member has applied. */
+    private record Application(Step step, LogHistory log) {}
+
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final Map<Long, GroupHistory> submitted = new HashMap<>();
+
+    /** By number. A client may repeat a write, which is applied again if it was undone. */
+    private final Map<Long, List<Application>> applications = new HashMap<>();
+
+    /** The write that has made each state, in any group. */
+    private final Map<Summary, Step> origins = new HashMap<>();
+
+    DataChecker(LifecycleRun run, LifecycleChecker checker) {
+        this.run = run;
+        this.checker = checker;
+    }
+
+    /** Checks that each member applies a number at the same index and time, and after the same numbers. */
+    void applied(LifecycleHost host, Step step) {
+        GroupHistory group = submitted.get(step.number());
+        GroupCopy copy = host.copy(group.name);
+        List<Application> earlier = applications.computeIfAbsent(step.number(), none -> new ArrayList<>());
+        if (earlier.stream().anyMatch(one -> one.step.equals(step))) {
+            return;
+        }
+        LogHistory log = group.log(copy != null && copy.group == group ? copy.latestLogId() : group.firstLog());
+        Step other = log.steps.putIfAbsent(step.index(), step);
+        origins.put(step.after(), step);
+        earlier.add(new Application(step, log));
+        if (copy != null && copy.isOfExcusedLog()) {
+            return;
+        }
+        Object facts = group + " at " + host.id() + " applies " + step;
+        checker.require(other == null, group, "members of one log have different data", facts + ", not " + other);
+        checker.require(
+                earlier.size() == 1 || (group.mayRewind && !has(step.before(), step.number())),
+                group,
+                "a write is applied twice",
+                facts);
+        checker.require(step.index() > step.before().index(), group, "the index of a state goes back", facts);
+        checker.require(
+                step.after().timeMillis() >= Math.max(step.before().timeMillis(), log.timeBefore(step.index())),
+                group,
+                "the time of a state goes back",
+                facts);
+        requireUnbroken(group, log);
+    }
+
+    private void requireUnbroken(GroupHistory group, LogHistory log) {
+        log.findBreak(group.mayBeRestored)
+                .ifPresent(step -> checker.require(
+                        false, group, "a state is neither that of its log nor of a restore", group + " has " + step));
+    }
+
+    private boolean has(Summary state, long number) {
+        for (Step step = origins.get(state); step != null; step = origins.get(step.before())) {
+            if (step.number() == number) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Records that a write begins, or is repeated, and returns what checks its acknowledgement. */
+    Consumer<Applied> writes(GroupCopy copy, long number) {
+        GroupHistory group = copy.group;
+        submitted.put(number, group);
+        Predicate<Predicate<Summary>> anyState = statesFromNow(group);
+        return applied -> {
+            Summary result = Summary.of(applied.result());
+            Application own = applications.getOrDefault(number, List.of()).stream()
+                    .filter(one -> one.step.index() == applied.index()
+                            && one.step.after().equals(result))
+                    .findAny()
+                    .orElse(null);
+            Object facts = copy + " acknowledges " + number + " at " + applied.index();
+            boolean isOfFirstLog = own != null && own.log == group.log(group.firstLog());
+            checker.require(
+                    copy.isOfExcusedLog() || (own != null && (!isOfFirstLog || anyState.test(one -> has(one, number)))),
+                    group,
+                    "a write is acknowledged without its effect",
+                    facts);
+            boolean isOtherLog = group.firstNumbers.add(result.first()) && group.firstNumbers.size() > 1;
+            checker.require(
+                    !isOtherLog || group.mayHaveSecondLog || group.mayRewind,
+                    group,
+                    "two logs of one group acknowledge writes",
+                    copy);
+            if (own != null && own.step.equals(own.log.steps.get(applied.index()))) {
+                own.log.terms.put(applied.index(), applied.term());
+                own.log.acknowledgedIndex = Math.max(own.log.acknowledgedIndex, applied.index());
+            }
+        };
+    }
+
+    /** Returns what tests whether the first log has had a state since this call, as far as acknowledgements tell. */
+    private static Predicate<Predicate<Summary>> statesFromNow(GroupHistory group) {
+        long index = group.log(group.firstLog()).acknowledgedIndex;
+        return isWanted ->
+                group.log(group.firstLog()).statesFrom(index).stream().anyMatch(isWanted)
+                        || group.mayBeRestored.stream().anyMatch(isWanted);
+    }
+
+    /** Records that a linearizable read or a backup begins, and returns what checks its result. */
+    Consumer<Summary> reads(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        Predicate<Predicate<Summary>> anyState = statesFromNow(group);
+        return result -> {
+            boolean isOfOtherLog = group.mayHaveSecondLog && copy.logId != group.firstLog();
+            checker.require(
+                    isOfOtherLog || anyState.test(result::equals),
+                    group,
+                    "a read lacks acknowledged writes",
+                    copy + " returns " + result);
+        };
+    }
+
+    /** Returns whether a member of the first log has applied all that was acknowledged. */
+    boolean isComplete(GroupCopy copy) {
+        return statesFromNow(copy.group).test(copy.machine.summary()::equals);
+    }
+
+    /**
+     * Records that a node begins to restore a state, and returns what takes the index in its response, or 0 for a refusal. It is
+     * not called if the outcome is unknown.
+     */
+    LongConsumer restores(GroupCopy copy, Summary state) {
+        GroupHistory group = copy.group;
+        group.mayRewind = true;
+        group.mayBeRestored.add(state);
+        return index -> {
+            if (copy.isOfExcusedLog() || (index > 0 && copy.logId == 0)) {
+                return;
+            }
+            LogHistory log = group.log(copy.latestLogId());
+            group.mayBeRestored.remove(state);
+            if (index > 0) {
+                Step other = log.steps.putIfAbsent(index, new Step(0, index, null, state));
+                checker.require(other == null, group, "a restore has the index of a write", copy + ": " + other);
+                log.acknowledgedIndex = Math.max(log.acknowledgedIndex, index);
+            }
+            requireUnbroken(group, log);
+        };
+    }
+}

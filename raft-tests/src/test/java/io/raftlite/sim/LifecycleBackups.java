@@ -1,0 +1,234 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.NodeId;
+import io.raftlite.node.http.Problem;
+import io.raftlite.sim.NumberList.Summary;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import okhttp3.Headers;
+
+/** The operator of a {@link LifecycleRun} who backs up groups and restores them, while the other operators and the faults go on. */
+final class LifecycleBackups {
+    enum Operation {
+        BACKUP,
+        RESTORE,
+        /** Sends a backup with a newer schema, which every member must survive. */
+        RESTORE_UNREADABLE,
+        /** Deletes a group, creates it again, and restores it. */
+        RESTORE_INTO_NEW_GROUP,
+        /** Wipes all disks, founds the cluster again, and restores the latest backup of each name. */
+        RESTORE_INTO_NEW_CLUSTER
+    }
+
+    private static final long TIMEOUT_NANOS = 20 * SECOND;
+    private static final int ATTEMPTS = 4;
+
+    private record BackupFile(String name, byte[] bytes) {}
+
+    private final LifecycleRun run;
+    private final LifecycleWorkload workload;
+    private final Lots random;
+    private final List<BackupFile> files = new ArrayList<>();
+    private boolean hasLostAllDisks;
+
+    LifecycleBackups(LifecycleRun run, LifecycleWorkload workload, Lots random) {
+        this.run = run;
+        this.workload = workload;
+        this.random = random;
+    }
+
+    /** Starts the operator, who works until the faults end. */
+    void start() {
+        DisasterSettings settings = run.settings().disasters();
+        if (settings.operations().isEmpty()) {
+            return;
+        }
+        run.eventQueue().in(random.between(0, settings.operationPauseNanos()), () -> {
+            boolean needsBackup = files.isEmpty() || random.happens(0.3);
+            Operation operation = needsBackup ? Operation.BACKUP : random.oneOf(settings.operations());
+            if (operation == Operation.RESTORE_INTO_NEW_CLUSTER && hasLostAllDisks) {
+                operation = Operation.RESTORE;
+            }
+            if (run.hasFaults() && execute(operation)) {
+                run.count("operation " + operation);
+            }
+            if (run.hasFaults()) {
+                start();
+            }
+        });
+    }
+
+    private boolean execute(Operation operation) {
+        if (operation == Operation.BACKUP) {
+            return backUp();
+        }
+        BackupFile file = random.happens(0.6) ? files.get(files.size() - 1) : random.oneOf(files);
+        return switch (operation) {
+            case RESTORE_UNREADABLE -> restoreUnreadable(file);
+            case RESTORE_INTO_NEW_GROUP ->
+                !run.settings().isPlain() && run.operator().client().delete(file.name) && create(file) && restore(file);
+            case RESTORE_INTO_NEW_CLUSTER -> restoreIntoNewCluster();
+            default -> restore(file);
+        };
+    }
+
+    private boolean backUp() {
+        List<GroupCopy> copies = workload.runningCopies();
+        if (copies.isEmpty()) {
+            return false;
+        }
+        GroupCopy chosen = random.oneOf(copies);
+        SimHttp.Reply reply = send(chosen, "GET", "/api/v1/backup", new byte[0], copy -> {
+            Consumer<Summary> check = run.checker().data().reads(copy);
+            return response -> {
+                if (response.isOk()) {
+                    check.accept(NumberList.summaryIn(response.body()));
+                }
+            };
+        });
+        if (reply.isOk()) {
+            run.note(() -> "backup " + chosen.group + " has " + NumberList.summaryIn(reply.body()));
+            files.add(new BackupFile(chosen.group.name, reply.body()));
+            // These are the writes that a restore will undo.
+            for (long left = random.between(0, 3); left > 0 && chosen.runs(); left--) {
+                workload.use(chosen);
+            }
+        }
+        return reply.isOk();
+    }
+
+    private boolean create(BackupFile file) {
+        return run.settings().isPlain()
+                || run.operator().create(file.name)
+                || copyOf(file.name).isPresent();
+    }
+
+    private boolean restoreIntoNewCluster() {
+        hasLostAllDisks = true;
+        run.foundAgain();
+        run.threads()
+                .sleep(random.between(0, 3) * run.settings().electionTimeout().toNanos());
+        List<String> names = new ArrayList<>();
+        boolean isComplete = true;
+        for (int i = files.size() - 1; i >= 0; i--) {
+            BackupFile file = files.get(i);
+            if (!names.contains(file.name)) {
+                names.add(file.name);
+                isComplete &= (create(file) || create(file)) && restore(file);
+            }
+        }
+        return isComplete;
+    }
+
+    private Optional<GroupCopy> copyOf(String name) {
+        List<GroupCopy> copies = workload.runningCopies().stream()
+                .filter(copy -> copy.group.name.equals(name))
+                .toList();
+        return copies.isEmpty() ? Optional.empty() : Optional.of(random.oneOf(copies));
+    }
+
+    /** Sends a backup to one node after the other, until it is restored. An impatient operator does so after a timeout too. */
+    private boolean restore(BackupFile file) {
+        Summary state = NumberList.summaryIn(file.bytes);
+        for (int attempt = 0; attempt < ATTEMPTS && run.hasFaults(); attempt++) {
+            Optional<GroupCopy> target = copyOf(file.name);
+            if (target.isPresent()
+                    && upload(target.get(), file.bytes, copy -> restores(copy, state))
+                            .isOk()) {
+                useRestored(file.name);
+                return true;
+            }
+            run.threads().sleep(random.between(0, 2 * SECOND));
+        }
+        return false;
+    }
+
+    private Consumer<SimHttp.Reply> restores(GroupCopy copy, Summary state) {
+        run.note(() -> copy + " restores " + state);
+        boolean isShorter = copy.status.lastIndex() < state.index();
+        LongConsumer outcome = run.checker().data().restores(copy, state);
+        return reply -> {
+            if (reply.isOk()) {
+                long index = reply.json().get("index").getAsLong();
+                run.count(LifecycleSituation.DATABASE_RESTORED, run.settings().hasDatabases());
+                run.count(LifecycleSituation.RESTORE_INTO_A_SHORTER_LOG, isShorter);
+                outcome.accept(index);
+            } else if (isRefusal(reply)) {
+                outcome.accept(0);
+            } else {
+                run.count(LifecycleSituation.RESTORE_WITH_UNKNOWN_OUTCOME, true);
+            }
+        };
+    }
+
+    private static boolean isRefusal(SimHttp.Reply reply) {
+        return !reply.code().isEmpty() && !"unknown".equals(reply.headers().get(Problem.OUTCOME_HEADER));
+    }
+
+    private void useRestored(String name) {
+        for (long left = random.between(0, 4); left > 0; left--) {
+            copyOf(name)
+                    .ifPresent(random.oneOf(
+                            List.<Consumer<GroupCopy>>of(workload::repeat, workload::use, workload::read)));
+        }
+    }
+
+    /** Returns whether the backup was refused as a bad one. */
+    private boolean restoreUnreadable(BackupFile file) {
+        Optional<GroupCopy> target = copyOf(file.name);
+        if (target.isEmpty()) {
+            return false;
+        }
+        SimHttp.Reply reply = upload(
+                target.get(),
+                NumberList.withNewerSchema(file.bytes),
+                copy -> response ->
+                        SafetyChecker.require(!response.isOk(), "an unreadable backup is restored: " + copy));
+        useRestored(file.name);
+        return reply.code().equals("bad-backup");
+    }
+
+    private SimHttp.Reply upload(GroupCopy target, byte[] backup, Observer observer) {
+        run.nemesis().aimAtRestore(target);
+        return send(target, "POST", "/api/v1/restore?force=true", backup, observer);
+    }
+
+    private interface Observer {
+        /** Is called when the copy that has the name by then begins to execute a request; returns what takes the response. */
+        Consumer<SimHttp.Reply> executes(GroupCopy copy);
+    }
+
+    private SimHttp.Reply send(GroupCopy target, String method, String route, byte[] body, Observer observer) {
+        String path = LifecycleClient.prefix(target.group) + route;
+        NodeId node = target.id();
+        List<Consumer<SimHttp.Reply>> receivers = new ArrayList<>();
+        CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
+        Runnable executing = () -> Optional.ofNullable(target.host.copy(target.group.name))
+                .ifPresent(copy -> receivers.add(observer.executes(copy)));
+        Headers headers = Headers.of("Content-Type", "application/octet-stream");
+        run.http()
+                .send(
+                        LifecycleClient.SELF,
+                        node,
+                        new SimHttp.Message(method, path, headers, body),
+                        executing,
+                        reply -> {
+                            boolean isBackup = reply.isOk() && body.length == 0;
+                            run.note(() -> node + " responds to " + path + ": " + reply.status() + " "
+                                    + (isBackup ? "" : reply.text()));
+                            if (!reply.code().isEmpty()) {
+                                run.count("refusal " + reply.code());
+                            }
+                            receivers.forEach(receiver -> receiver.accept(reply));
+                            result.complete(reply);
+                        });
+        run.threads().await(result::isDone, TIMEOUT_NANOS);
+        return result.getNow(SimHttp.Reply.TIMEOUT);
+    }
+}
