@@ -14,17 +14,21 @@ import org.jspecify.annotations.Nullable;
  *   A   … 7 J:t1                                   has announced a jump to 5000, and crashed
  *   B   … 7 J:t1 J:t2                              leads term 2, and repeats the announcement to commit it
  *   C                      5000:t1                 has applied 8, and has jumped
- *   B                      5000:t1 5001:t2         has jumped too; its repetition is gone
+ *   B                      5000:t1 5001:t2         has jumped too; its repetition has moved behind the target
  * </pre>
  *
  * <p><b>No command is lost in the gap.</b> A server jumps only after the announcement is committed, so every later leader has it,
  * or has jumped. A leader whose log ends with an announcement appends nothing but repetitions of it. So all servers have the same
  * state and the same last entry at the target, whichever leader they follow.
  *
- * <p><b>A repetition is never committed.</b> It only lets a leader commit the announcement of an earlier term (Raft paper §5.4.2).
- * A server that has jumped acknowledges it without storing it, which is right, because the announcement is committed then. It also
- * forgets the repetition's term, so that entry cannot serve as the leader's no-op: the leader appends another one after the target,
- * and confirms no read and changes no member until that is committed.
+ * <p><b>A repetition is never committed in the gap.</b> It only lets a leader commit the announcement of an earlier term (Raft paper
+ * §5.4.2). A server that has jumped acknowledges it without storing it, which is right, because the announcement is committed then.
+ * So it cannot serve as the leader's no-op: the leader confirms no read and changes no member until an entry after the target is
+ * committed.
+ *
+ * <p><b>A jump keeps the term of the last entry.</b> That term is what keeps a log with another entry at the announcement's index
+ * from winning an election (Figure 8). So a server that jumps moves its last repetition behind the target, as a plain no-op. The
+ * leader of that term does the same, so the entry is equal in all logs.
  *
  * <p><b>Release 1.2</b> takes an announcement for a plain no-op. As a follower it gets the snapshot from the leader. As a leader it
  * would append commands in the gap, so a node asks for no jump while it knows of such a member. If one leads all the same, a server
@@ -51,6 +55,12 @@ record Jump(EntryId announcement, long index) {
     /** Returns the last entry of the snapshot with which the log continues. */
     EntryId target() {
         return new EntryId(index, announcement.term());
+    }
+
+    /** Returns the no-op that follows the snapshot of a jump, in place of a repetition of this term. */
+    static Entry movedRepetition(SnapshotMeta target, long term) {
+        EntryId id = new EntryId(target.index() + 1, term);
+        return Entry.of(id, target.timeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0));
     }
 
     /** Returns the no-op that announces or repeats this jump. Its payload is three u64: the announcement's index and term, and the target's index. */

@@ -181,7 +181,9 @@ final class Leader extends Role {
     @Override
     void jumped() {
         if (!server.recovery().isInProgress()) {
-            appendNoOp();
+            if (server.log().lastIndex() == server.log().base().index()) {
+                appendNoOp();
+            }
         } else if (server.log().base().term() == server.term()) {
             membership.appendRecovered();
         } else {

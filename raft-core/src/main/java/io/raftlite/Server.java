@@ -239,12 +239,19 @@ final class Server {
     }
 
     private void resetTo(SnapshotMeta snapshot) {
+        long lastTerm = log.lastId().term();
+        boolean replacesRepetition = jump != null
+                && jump.target().equals(snapshot.last())
+                && lastTerm > snapshot.last().term();
         jump = null;
         log.resetTo(snapshot);
         configurations.resetTo(snapshot, commitIndex());
         configurationChanged();
         writes.install(snapshot, commitIndex());
         snapshots.writingIn(writes.issued());
+        if (replacesRepetition) {
+            append(Jump.movedRepetition(snapshot, lastTerm));
+        }
     }
 
     /** Returns the jump with which the log ends; null if there is none. */

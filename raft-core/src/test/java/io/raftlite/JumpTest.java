@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.Message.AppendRequest;
 import io.raftlite.Message.AppendResponse;
 import io.raftlite.Message.InstallSnapshot;
+import io.raftlite.Message.VoteRequest;
+import io.raftlite.Message.VoteResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -143,6 +145,22 @@ class JumpTest {
                 .extracting(AppendResponse::matchIndex)
                 .containsExactly(3L);
         assertThat(follower.status().lastIndex()).isEqualTo(TARGET);
+    }
+
+    /** Figure 8 of the Raft paper: C has another entry 2, of term 2, and only the repetition of term 3 keeps it from winning. */
+    @Test
+    void a_jump_does_not_free_the_vote_for_a_log_that_lacks_the_announcement() {
+        TestServer follower = announced();
+        List<Entry> repetition = List.of(JUMP.toEntry(new EntryId(3, 3), 0));
+        follower.receive(new AppendRequest(follower.from(B), 3, JUMP.announcement(), repetition, 2, 0));
+        takeSnapshot(follower);
+
+        follower.receive(new VoteRequest(follower.from(C), 4, new EntryId(2, 2), true));
+        follower.persistAll();
+
+        assertThat(follower.sent(VoteResponse.class))
+                .extracting(VoteResponse::granted)
+                .containsExactly(false);
     }
 
     @Test

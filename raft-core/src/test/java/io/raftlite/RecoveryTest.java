@@ -87,7 +87,7 @@ class RecoveryTest {
 
         JumpTest.takeSnapshot(leader);
 
-        assertThat(leader.raft.snapshotIndex(leader.status().lastIndex())).isEqualTo(2_000_000 + SKIPPED);
+        assertThat(leader.raft.snapshotIndex(leader.status().lastIndex())).isEqualTo(2_000_001 + SKIPPED);
     }
 
     @Test
