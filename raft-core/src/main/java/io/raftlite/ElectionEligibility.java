@@ -26,11 +26,11 @@ final class ElectionEligibility {
 
     /**
      * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0,
-     * was not removed, and is bound by no lease promise. During a {@link Recovery} the priority does not count, because only the
-     * most complete log can win.
+     * was not removed, and is bound by no lease promise. During a {@link Recovery} the configured priority does not count, because
+     * only the most complete log can win. A limit of 0 does: with it a node holds back a copy that may be outdated.
      */
     boolean mayCampaign(long now) {
-        boolean isWilling = server.priority() > 0 || server.recovery().isInProgress();
+        boolean isWilling = (server.recovery().isInProgress() ? server.priorityLimit() : server.priority()) > 0;
         return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
     }
 

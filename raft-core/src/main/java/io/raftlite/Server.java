@@ -474,6 +474,10 @@ final class Server {
         return Math.min(config.priority(), priorityLimit);
     }
 
+    int priorityLimit() {
+        return priorityLimit;
+    }
+
     /** See {@link Raft#limitPriority}. */
     void limitPriority(int limit) {
         int before = priority();

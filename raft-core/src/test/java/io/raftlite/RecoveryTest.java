@@ -78,6 +78,14 @@ class RecoveryTest {
     }
 
     @Test
+    void a_survivor_whose_priority_is_limited_to_0_starts_no_election() {
+        TestServer held = survivor(TestServer.settings());
+        held.raft.limitPriority(0);
+
+        assertThat(campaign(held, List.of(B, C), List.of(B, C))).isEqualTo(Status.RoleName.FOLLOWER);
+    }
+
+    @Test
     void a_jump_from_before_the_recovery_does_not_count() {
         Jump earlier = new Jump(new EntryId(3, 1), 2_000_000);
         TestServer leader = survivor(TestServer.settings(), earlier.toEntry(earlier.announcement(), 0))
