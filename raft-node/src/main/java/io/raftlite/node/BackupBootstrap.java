@@ -37,7 +37,12 @@ final class BackupBootstrap {
         if (file.isEmpty() && !isMarked) {
             return birth;
         }
-        if (DataDirectory.birth(data).isPresent() && isComplete(host, config, birth, isMarked)) {
+        boolean isNew = DataDirectory.birth(data).isEmpty();
+        // A founder that has lost its disk joins a recovered cluster. With the backup it would found the old one again.
+        boolean joins = isNew
+                ? host.recovery().isRecoveredByPeers(birth)
+                : birth.initial().members().isEmpty();
+        if ((joins && !isMarked) || (!isNew && isComplete(host, config, birth, isMarked))) {
             return birth;
         }
         InitialBackup backup = read(file.orElseThrow(() -> new NodeException("the start of " + data

@@ -3,6 +3,8 @@ package io.raftlite.node;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
+import io.raftlite.RecoveredState;
+import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
 import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.catalog.Catalog;
@@ -118,7 +120,8 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
                     forced.get());
             return Optional.of(DirectoryRecovery.force(data, order.get().cluster(), forced.get()));
         }
-        if (!mayJoin || data.log().recovered().lastIndex() > 0) {
+        RecoveredState log = data.log().recovered();
+        if (!mayJoin || (log.lastIndex() > 0 && !hasOnlyFirstSnapshot(log))) {
             return Optional.empty();
         }
         Optional<String> joined =
@@ -128,11 +131,31 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
                 && !DirectoryRecovery.isPending(data, EntryId.ZERO)) {
             joined = Optional.ofNullable(recoveredByPeers.get().get(birth.clusterName()));
         }
-        if (joined.isEmpty()) {
+        if (joined.isEmpty() || (log.lastIndex() > 0 && joined.get().equals(birth.cluster()))) {
             return Optional.empty();
+        }
+        if (log.lastIndex() > 0) {
+            data.close();
+            throw new IOException("the other nodes have recovered the cluster, and " + group.data()
+                    + " has only the state with which the old one began; give --data an empty directory, and this node"
+                    + " joins them");
         }
         logger.info("{} [MEMBER] has no data, and joins the recovered cluster {}", group.name(), joined.get());
         return Optional.of(DirectoryRecovery.join(data, joined.get()));
+    }
+
+    /** Returns whether a log has nothing but what {@code --restore} or {@code --first-index} writes at a founder's first start. */
+    private static boolean hasOnlyFirstSnapshot(RecoveredState log) {
+        SnapshotMeta base = log.base();
+        return log.tail().isEmpty()
+                && base.index() == base.last().term()
+                && base.configurationIndex() == 0
+                && base.configuration().recoveries() == 0;
+    }
+
+    /** Returns whether the other founders have recovered a cluster; blocks for a second. */
+    boolean isRecoveredByPeers(Birth founder) {
+        return founder.initial().members().size() > 1 && recoveredByPeers.get().containsKey(founder.clusterName());
     }
 
     private Map<String, String> askPeers() {

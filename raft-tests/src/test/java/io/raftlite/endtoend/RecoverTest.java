@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +45,7 @@ class RecoverTest {
     private final Map<String, RaftGroups> hosts = new TreeMap<>();
     private final List<RaftClient> clients = new ArrayList<>();
     private boolean hasGroups;
+    private UnaryOperator<NodeConfig.Builder> flags = UnaryOperator.identity();
 
     private void found(String ids) throws Exception {
         for (String id : ids.split(",", -1)) {
@@ -56,7 +58,7 @@ class RecoverTest {
 
     private void start(String ids) throws Exception {
         for (String id : ids.split(",", -1)) {
-            NodeConfig config = NodeConfig.builder("raft", id, addresses)
+            NodeConfig config = flags.apply(NodeConfig.builder("raft", id, addresses))
                     .data(directory.resolve(id))
                     .build();
             if (hasGroups) {
@@ -200,6 +202,26 @@ class RecoverTest {
         assertValue("", "kept");
         restart("B");
         catchUp("B", "");
+    }
+
+    @Test
+    void lost_founders_that_still_name_a_backup_do_not_found_the_old_cluster_again() throws Exception {
+        flags = builder -> builder.restore(Path.of("../raft-node/src/test/resources/backups/release-1.2.raft"));
+        found("A,B,C");
+        write("", "kept");
+        catchUp("C", "");
+        stop("A,B");
+        wipe("A");
+        wipe("B");
+        start("A");
+        stop("A");
+        recover("A", "B");
+        restart("C");
+
+        start("B");
+        awaitVoters("C", "", "B,C");
+        assertThatThrownBy(() -> start("A")).hasMessageContaining("have recovered the cluster");
+        assertValue("", "kept");
     }
 
     @Test
