@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>So a candidate needs the vote of <em>every</em> survivor. Each votes only for a log that is at least as up to date as its own,
- * so the winner has every committed entry that any survivor has (Raft paper §5.4.1).
+ * so the winner has every entry that a survivor has and that was committed in its own term, and all before it (Raft paper §5.4.1).
  *
  * <p>That leader {@linkplain Jump jumps} over the indexes that the lost members may have used, and then appends the configuration,
  * which so far was in no entry. A log with that entry has all entries of the winner, so from there on a majority is enough.

@@ -319,7 +319,7 @@ abstract class HttpTransportContract {
 
         assertThat(a.peer().lastRefusal())
                 .isEqualTo("the message is of cluster \"c2\", this node is of cluster \"c1\": start all nodes of one"
-                        + " cluster with the same --cluster name, the same --first-index if there is one, and the same"
+                        + " cluster with the same --cluster name, the same --first-index and --restore, if any, and the same"
                         + " members in --peers, all as URLs or all as ID=URL");
         assertThat(a.peer().reachable()).isTrue();
         assertThat(b.received).isEmpty();

@@ -97,7 +97,8 @@ final class BareCommand {
     }
 
     private static int maxTypos(String subcommand) {
-        return subcommand.length() < 5 ? 1 : MAX_TYPOS;
+        // Two letters turn "recover" into "remove", which scripts may send as a command of their own.
+        return subcommand.length() < 5 || subcommand.equals("recover") ? 1 : MAX_TYPOS;
     }
 
     /** Returns the number of letters to insert, delete, replace, or swap with their neighbour. */

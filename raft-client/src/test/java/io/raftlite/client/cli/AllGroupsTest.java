@@ -47,6 +47,7 @@ class AllGroupsTest {
     /** These subcommands work on all groups or nodes, or ask no node. */
     private static final Set<String> FOR_ALL = Set.of(
             "health",
+            "recover",
             "members",
             "snapshot",
             "doctor",
