@@ -58,6 +58,9 @@ final class RecoverCommand {
         String members = parsed.matchedOptionValue("--members", "");
         LogSetup.apply("error", "text");
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        if (parsed.hasMatchedOption("--yes")) {
+            syncIdentities(directory);
+        }
         if (GroupsDirectory.isOfGroups(directory)) {
             try (OfflineGroups groups = OfflineGroups.open(directory)) {
                 Map<NodeId, Member> known = knownNodes(groups);
@@ -82,6 +85,17 @@ final class RecoverCommand {
             out.println(
                     "Done: the cluster is " + plan.newCluster() + " from now on. Start the node with its usual flags.");
             return CommandLine.ExitCode.OK;
+        }
+    }
+
+    /** An interrupted run may have renamed an identity without an fsync. This run would report that change as done. */
+    private static void syncIdentities(Path directory) throws IOException {
+        if (GroupsDirectory.isOfGroups(directory)) {
+            for (String group : GroupsDirectory.names(directory)) {
+                DataDirectory.sync(GroupsDirectory.of(directory, group));
+            }
+        } else if (DataDirectory.birth(directory).isPresent()) {
+            DataDirectory.sync(directory);
         }
     }
 
