@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Checks that the catalog of a {@link LifecycleRun} changes only the groups that the operators mean. */
 final class CatalogChecker {
@@ -33,7 +35,10 @@ final class CatalogChecker {
     /** One log of the catalog. */
     private static final class Log {
         private Catalog.State latest = new Catalog(() -> {}).state();
-        private final Map<Long, Catalog.State> states = new HashMap<>();
+        private final NavigableMap<Long, Catalog.State> states = new TreeMap<>(Map.of(0L, latest));
+
+        /** The last index before a recovery. The requests up to it have ended, and may be applied once more. */
+        private long lostIndex;
 
         /** For each name, the index by which its last group was deleted. */
         private final Map<String, Long> deleteIndexes = new HashMap<>();
@@ -58,6 +63,11 @@ final class CatalogChecker {
     /** Returns the newest state that any node has applied in the first log. */
     Catalog.State latest() {
         return log(checker.root() == null ? 0 : checker.root().firstLog()).latest;
+    }
+
+    /** Returns the state of the first log at an index. */
+    Catalog.State stateAt(long index) {
+        return log(checker.root().firstLog()).states.floorEntry(index).getValue();
     }
 
     boolean isLatest(LifecycleHost host) {
@@ -87,8 +97,29 @@ final class CatalogChecker {
         attempts.remove(attempt);
     }
 
+    /** Records that the catalog is recovered, and must keep its log up to an index. Later deletes may be lost. */
+    void rewind(long keptIndex) {
+        Log log = log(checker.root().firstLog());
+        log.lostIndex = log.latest.index();
+        log.states.tailMap(keptIndex, false).clear();
+        log.latest = log.states.lastEntry().getValue();
+        log.deleteIndexes.values().removeIf(index -> index > log.latest.index());
+        for (GroupHistory group : checker.groups()) {
+            if (group.isRunTime && group.createdIndex > log.latest.index()) {
+                checker.forgetName(group);
+            }
+            if (group.isDeleted && group.deletedIndex > log.latest.index()) {
+                group.isDeleted = false;
+                group.isDeleteDone = false;
+            }
+        }
+    }
+
     /** Checks a state that a node has applied. */
     void applied(GroupCopy copy, Catalog.State state) {
+        if (!copy.isCurrent() && copy.logId == copy.group.firstLog()) {
+            return;
+        }
         Log log = log(copy.logId);
         Catalog.State known = log.states.putIfAbsent(state.index(), state);
         checker.require(
@@ -101,12 +132,13 @@ final class CatalogChecker {
         }
         Catalog.State before = log.latest;
         log.latest = state;
+        boolean isReplayed = before.index() < log.lostIndex;
         checker.require(
                 !checker.mustHalt(copy), copy.group, "a founder serves alone after a member has called it wiped", copy);
         for (GroupEntry old : before.groups().values()) {
             if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {
                 log.deleteIndexes.put(old.name(), before.index() + 1);
-                deleted(checker.runTimeGroup(old.name(), old.id()));
+                deleted(checker.runTimeGroup(old.name(), old.id()), state.index(), isReplayed);
             }
         }
         for (GroupEntry entry : state.groups().values()) {
@@ -117,35 +149,38 @@ final class CatalogChecker {
                 run.count(LifecycleSituation.NAME_USED_AGAIN, log.deleteIndexes.containsKey(entry.name()));
                 group.hadFixedRival = state.nodes().values().stream()
                         .anyMatch(node -> node.kinds().contains("fixed:" + entry.name()));
-                created(group, entry);
+                // A group reports itself to a recovered catalog that lacks it.
+                created(group, entry, isReplayed || (log.lostIndex > 0 && group.createdIndex > 0));
+                group.createdIndex = state.index();
             } else if (entry.move().isPresent()
                     && !entry.move().equals(old.get().move())) {
                 run.note(
                         () -> "the catalog moves " + group + ": " + entry.move().get());
-                checker.require(isWanted("POST", group), group, "a late move hits a later group", group);
+                checker.require(isReplayed || isWanted("POST", group), group, "a late move hits a later group", group);
             }
             group.isFounded |= entry.isFounded();
         }
     }
 
-    private void deleted(GroupHistory group) {
+    private void deleted(GroupHistory group, long index, boolean isReplayed) {
         run.note(() -> "the catalog deletes " + group);
         run.count(LifecycleSituation.GROUP_DELETED, true);
         group.isDeleted = true;
+        group.deletedIndex = index;
         group.deletedNanos = run.eventQueue().now();
         boolean isMeant = attempts.stream()
                 .filter(attempt -> attempt.method.equals("DELETE") && attempt.name.equals(group.name))
                 .anyMatch(
                         attempt -> attempt.target == null || attempt.target.id().equals(group.id));
-        checker.require(isMeant, group, "a delete hits another group than its target", group);
+        checker.require(isMeant || isReplayed, group, "a delete hits another group than its target", group);
     }
 
-    private void created(GroupHistory group, GroupEntry entry) {
+    private void created(GroupHistory group, GroupEntry entry, boolean isKnown) {
         run.note(
                 () -> "the catalog creates " + group + " on " + entry.founders().keySet());
         run.count(LifecycleSituation.GROUP_CREATED, true);
         checker.require(!group.isDeleted, group, "a deleted group has come back", group);
-        checker.require(isWanted("PUT", group), group, "a late create brings a deleted name back", group);
+        checker.require(isKnown || isWanted("PUT", group), group, "a late create brings a deleted name back", group);
         for (GroupHistory earlier : checker.groups()) {
             boolean isRival = earlier.isDeleted
                     && earlier.name.equals(group.name)

@@ -31,6 +31,11 @@ final class DataChecker {
     /** The write that has made each state, in any group. */
     private final Map<Summary, Step> origins = new HashMap<>();
 
+    /** For each recovered group, the last number that was sent before. The old log may have such a write at any index. */
+    private final Map<GroupHistory, Long> lastNumbers = new HashMap<>();
+
+    private long lastNumber;
+
     DataChecker(LifecycleRun run, LifecycleChecker checker) {
         this.run = run;
         this.checker = checker;
@@ -41,34 +46,61 @@ final class DataChecker {
         GroupHistory group = submitted.get(step.number());
         GroupCopy copy = host.copy(group.name);
         List<Application> earlier = applications.computeIfAbsent(step.number(), none -> new ArrayList<>());
-        if (earlier.stream().anyMatch(one -> one.step.equals(step))) {
+        boolean isOwn = copy != null && copy.group == group;
+        LogHistory log = group.log(isOwn ? copy.latestLogId() : group.firstLog());
+        Application known =
+                earlier.stream().filter(one -> one.step.equals(step)).findAny().orElse(null);
+        if (known == null) {
+            origins.put(step.after(), step);
+            earlier.add(new Application(step, log));
+        }
+        boolean isUndecided = group.isCutOff || (isOwn ? !copy.isCurrent() : group.isRecovered());
+        if (host.isLost() || (isUndecided && log == group.log(group.firstLog()))) {
+            // The recovery may keep this write, or not. A lost node that has come back may also lead a group that had
+            // no log yet.
+            group.possibleStates.add(step.after());
             return;
         }
-        LogHistory log = group.log(copy != null && copy.group == group ? copy.latestLogId() : group.firstLog());
+        if (known != null && (known.log != log || step.equals(log.steps.get(step.index())))) {
+            return;
+        }
         Step other = log.steps.putIfAbsent(step.index(), step);
-        origins.put(step.after(), step);
-        earlier.add(new Application(step, log));
         if (copy != null && copy.isOfExcusedLog()) {
             return;
         }
-        Object facts = group + " at " + host.id() + " applies " + step;
+        String facts = group + " at " + host.id() + " applies " + step;
         checker.require(other == null, group, "members of one log have different data", facts + ", not " + other);
         checker.require(
                 earlier.size() == 1 || (group.mayRewind && !has(step.before(), step.number())),
                 group,
                 "a write is applied twice",
                 facts);
+        run.count(LifecycleSituation.UNDONE_WRITE_APPLIED_AGAIN, earlier.size() > 1);
         checker.require(step.index() > step.before().index(), group, "the index of a state goes back", facts);
         checker.require(
                 step.after().timeMillis() >= Math.max(step.before().timeMillis(), log.timeBefore(step.index())),
                 group,
                 "the time of a state goes back",
                 facts);
+        if (log.lost != null && step.number() > lastNumbers.get(group)) {
+            String lost = facts + ", after " + log.lost;
+            checker.require(step.index() > log.lost.index(), group, "a recovered log uses a lost index", lost);
+            // No survivor knows how far the time of the lost nodes has got, and a margin would let leases expire early.
+            if (step.after().timeMillis() < log.lost.after().timeMillis()) {
+                run.count("excused below the time of a lost write");
+            }
+        }
         requireUnbroken(group, log);
     }
 
+    /** Records that a group is recovered, and must keep its first log up to an index. */
+    void rewind(GroupHistory group, long keptIndex) {
+        group.possibleStates.addAll(group.log(group.firstLog()).rewind(keptIndex));
+        lastNumbers.put(group, lastNumber);
+    }
+
     private void requireUnbroken(GroupHistory group, LogHistory log) {
-        log.findBreak(group.mayBeRestored)
+        log.findBreak(group.possibleStates)
                 .ifPresent(step -> checker.require(
                         false, group, "a state is neither that of its log nor of a restore", group + " has " + step));
     }
@@ -86,6 +118,8 @@ final class DataChecker {
     Consumer<Applied> writes(GroupCopy copy, long number) {
         GroupHistory group = copy.group;
         submitted.put(number, group);
+        lastNumber = Math.max(lastNumber, number);
+        boolean isLeftBehind = group.isRecovered() && !copy.isRecovered() && copy.logId == group.firstLog();
         Predicate<Predicate<Summary>> anyState = statesFromNow(group);
         return applied -> {
             Summary result = Summary.of(applied.result());
@@ -95,6 +129,7 @@ final class DataChecker {
                     .findAny()
                     .orElse(null);
             Object facts = copy + " acknowledges " + number + " at " + applied.index();
+            checker.require(!isLeftBehind, group, "the old and the recovered log of a group acknowledge writes", facts);
             boolean isOfFirstLog = own != null && own.log == group.log(group.firstLog());
             checker.require(
                     copy.isOfExcusedLog() || (own != null && (!isOfFirstLog || anyState.test(one -> has(one, number)))),
@@ -116,10 +151,11 @@ final class DataChecker {
 
     /** Returns what tests whether the first log has had a state since this call, as far as acknowledgements tell. */
     private static Predicate<Predicate<Summary>> statesFromNow(GroupHistory group) {
-        long index = group.log(group.firstLog()).acknowledgedIndex;
+        LogHistory log = group.log(group.firstLog());
+        long index = log.acknowledgedIndex;
         return isWanted ->
-                group.log(group.firstLog()).statesFrom(index).stream().anyMatch(isWanted)
-                        || group.mayBeRestored.stream().anyMatch(isWanted);
+                log.statesFrom(Math.min(index, log.acknowledgedIndex)).stream().anyMatch(isWanted)
+                        || group.possibleStates.stream().anyMatch(isWanted);
     }
 
     /** Records that a linearizable read or a backup begins, and returns what checks its result. */
@@ -148,13 +184,13 @@ final class DataChecker {
     LongConsumer restores(GroupCopy copy, Summary state) {
         GroupHistory group = copy.group;
         group.mayRewind = true;
-        group.mayBeRestored.add(state);
+        group.possibleStates.add(state);
         return index -> {
             if (copy.isOfExcusedLog() || (index > 0 && copy.logId == 0)) {
                 return;
             }
             LogHistory log = group.log(copy.latestLogId());
-            group.mayBeRestored.remove(state);
+            group.possibleStates.remove(state);
             if (index > 0) {
                 Step other = log.steps.putIfAbsent(index, new Step(0, index, null, state));
                 checker.require(other == null, group, "a restore has the index of a write", copy + ": " + other);

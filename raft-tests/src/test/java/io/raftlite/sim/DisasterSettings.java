@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.sim.LifecycleBackups.Operation;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a seed chooses about backups, restores and recoveries. Many seeds have none of them, because they interrupt the long chains
@@ -9,14 +10,25 @@ import java.util.List;
  *
  * @param operations each as often as its weight; empty if nobody makes backups
  * @param identified the probability that a write has an idempotency key or a session
+ * @param recovery how the cluster is recovered; empty if no majority is lost on purpose
+ * @param recoveryAfter the share of the faults that comes before that loss
  */
-record DisasterSettings(List<Operation> operations, long operationPauseNanos, double identified) {
+record DisasterSettings(
+        List<Operation> operations,
+        long operationPauseNanos,
+        double identified,
+        Optional<LifecycleRecovery.Operation> recovery,
+        double recoveryAfter) {
     static DisasterSettings of(long seed) {
         Lots random = new Lots(seed, "disasters");
         boolean hasBackups = random.happens(0.3);
+        boolean hasRecovery = random.happens(0.3);
         return new DisasterSettings(
                 hasBackups ? LifecycleSettings.some(random, List.of(Operation.values())) : List.of(),
                 random.oneOf(List.of(4L, 10L, 20L)) * LifecycleSettings.SECOND,
-                hasBackups ? random.oneOf(List.of(0.0, 0.5, 0.9)) : 0);
+                hasBackups || hasRecovery ? random.oneOf(List.of(0.0, 0.5, 0.9)) : 0,
+                Optional.of(random.oneOf(List.of(LifecycleRecovery.Operation.values())))
+                        .filter(operation -> hasRecovery),
+                random.between(10, 60) / 100.0);
     }
 }

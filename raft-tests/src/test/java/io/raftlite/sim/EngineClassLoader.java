@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.node.cli.OfflineRecovery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -29,6 +30,7 @@ public final class EngineClassLoader extends ClassLoader {
 
     /** Only the static methods of these classes are redirected. */
     private static final Set<String> WITH_STATICS = Set.of(
+            "io/raftlite/node/cli/LogSetup",
             "io/raftlite/node/engine/InliningLimits",
             "io/raftlite/node/http/HttpServer",
             "io/raftlite/node/metrics/SystemLoad",
@@ -62,7 +64,8 @@ public final class EngineClassLoader extends ClassLoader {
             Type.getInternalName(SimExecutor.class));
 
     /** The class of each substitute method, by the method's name and descriptor. */
-    private static final Map<String, String> SUBSTITUTES = substitutes(SimJdk.class, SimFiles.class, SimWiring.class);
+    private static final Map<String, String> SUBSTITUTES =
+            substitutes(SimJdk.class, SimFiles.class, SimWiring.class, OfflineRecovery.class);
 
     /** The parts of the simulator that lie in the packages of the node and of the transport. */
     private static final Pattern SIMULATOR =

@@ -11,6 +11,8 @@ final class GroupCopy {
         KEPT,
         /** The operator has wiped its disk. */
         WIPED,
+        /** Its node is lost, as far as the operator knows. */
+        LOST,
         /** Its node has deleted it. */
         GIVEN_UP
     }
@@ -23,6 +25,18 @@ final class GroupCopy {
     final boolean isFounder;
 
     State state = State.KEPT;
+
+    /** The cluster id in its directory, which a recovery changes. */
+    String cluster;
+
+    /** The highest index that was durable here, and known to be committed. */
+    long committedIndex;
+
+    /** The index of its configuration when the majority was lost. */
+    long lostConfigurationIndex;
+
+    /** The term of the leader whose log begins with the whole log of this copy; 0 if unknown. */
+    long lastTerm;
 
     /** The latest status of its last process. */
     Status status;
@@ -47,6 +61,7 @@ final class GroupCopy {
     GroupCopy(GroupHistory group, LifecycleHost host, long incarnation, boolean isFounder) {
         this.group = group;
         this.host = host;
+        this.cluster = group.id;
         this.incarnation = incarnation;
         this.isFounder = isFounder;
         this.status = Status.of(host.id());
@@ -58,6 +73,19 @@ final class GroupCopy {
 
     boolean isKept() {
         return state == State.KEPT;
+    }
+
+    boolean isDestroyed() {
+        return state == State.WIPED || state == State.LOST;
+    }
+
+    boolean isRecovered() {
+        return !cluster.equals(group.id);
+    }
+
+    /** Returns whether it is in the cluster that continues its group, and neither in an old one nor in one without a first leader. */
+    boolean isCurrent() {
+        return cluster.equals(group.cluster);
     }
 
     /** Returns whether its log is a second one that has lost an unrecorded founder. The first log keeps all its checks. */

@@ -37,13 +37,22 @@ final class GroupHistory {
     /** The first number of each state that has acknowledged a write. */
     final Set<Long> firstNumbers = new HashSet<>();
 
-    /** The states of the backups that it may have restored at an unknown index. */
-    final List<NumberList.Summary> mayBeRestored = new ArrayList<>();
+    /** The states that it may have at an unknown index: those of backups, and those that a recovery may have dropped. */
+    final List<NumberList.Summary> possibleStates = new ArrayList<>();
 
     private final Map<Long, LogHistory> histories = new HashMap<>();
 
-    /** Whether a restore may have undone writes. */
+    /** The state of the backup from which it was founded, or the empty one. */
+    NumberList.Summary initial = NumberList.Summary.EMPTY;
+
+    /** Whether a restore or a recovery may have undone writes. */
     boolean mayRewind;
+
+    /** Whether it has no majority among the survivors of a disaster, and has had no leader since. */
+    boolean isCutOff;
+
+    /** Its cluster id, which a recovery changes. */
+    String cluster;
 
     /** The latest committed configuration of the first log. */
     Configuration committed = Configuration.EMPTY;
@@ -61,6 +70,11 @@ final class GroupHistory {
 
     long deletedNanos;
 
+    /** The indexes of the catalog by which it was created and deleted. */
+    long createdIndex;
+
+    long deletedIndex;
+
     /** Whether an operator was told that its delete is done. */
     boolean isDeleteDone;
 
@@ -73,7 +87,12 @@ final class GroupHistory {
     GroupHistory(String name, String id, boolean isRunTime) {
         this.name = name;
         this.id = id;
+        this.cluster = id;
         this.isRunTime = isRunTime;
+    }
+
+    boolean isRecovered() {
+        return !cluster.equals(id);
     }
 
     long firstLog() {
@@ -82,7 +101,7 @@ final class GroupHistory {
 
     /** Returns the history of the log with an id; that of the first log also for 0. */
     LogHistory log(long logId) {
-        return histories.computeIfAbsent(logId == firstLog() ? 0 : logId, none -> new LogHistory());
+        return histories.computeIfAbsent(logId == firstLog() ? 0 : logId, none -> new LogHistory(initial));
     }
 
     /** Returns the copy that a node has now. */
@@ -93,7 +112,7 @@ final class GroupHistory {
     }
 
     boolean isOfFirstLog(GroupCopy copy) {
-        return copy.logId == 0 || copy.logId == firstLog();
+        return (copy.logId == 0 || copy.logId == firstLog()) && copy.isCurrent();
     }
 
     /**
@@ -101,7 +120,8 @@ final class GroupHistory {
      * cannot tolerate that; see {@code MembershipChanger.bound}.
      */
     boolean isUnrecorded(GroupCopy lost) {
-        if (!lost.isFounder || lost.status.term() == 0) {
+        // The flags of a wiped founder name the cluster before the recovery, so it cannot vote in the recovered one.
+        if (!lost.isFounder || lost.status.term() == 0 || (isRecovered() && lost.logId == firstLog())) {
             return false;
         }
         long unaware = founders.stream()
@@ -137,7 +157,10 @@ final class GroupHistory {
             Status status = copy.status;
             boolean isLatest = status.configurationIndex() > committedIndex
                     || (status.configuration().isJoint() && committed.isVoter(copy.id()));
-            if (copy.isKept() && isOfFirstLog(copy) && isLatest) {
+            if (copy.isKept()
+                    && isOfFirstLog(copy)
+                    && isLatest
+                    && status.configuration().recoveries() == committed.recoveries()) {
                 configurations.add(status.configuration());
             }
         }
@@ -157,13 +180,13 @@ final class GroupHistory {
     boolean hasLostDisk(NodeId node, Configuration configuration) {
         long bound = configuration.member(node).map(Member::incarnation).orElse(0L);
         if (bound != 0) {
-            return copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.state == GroupCopy.State.WIPED);
+            return copies.stream().anyMatch(copy -> copy.incarnation == bound && copy.isDestroyed());
         }
         // An unbound founder that starts late only joins, so it cannot stand in for a lost voter.
         boolean isUsable = copyAt(node)
-                .filter(copy -> copy.isFounder && isOfFirstLog(copy))
+                .filter(copy -> (copy.isFounder || copy.isRecovered()) && isOfFirstLog(copy))
                 .isPresent();
-        return !isUsable && copies.stream().anyMatch(copy -> copy.state == GroupCopy.State.WIPED);
+        return !isUsable && copies.stream().anyMatch(GroupCopy::isDestroyed);
     }
 
     @Override

@@ -23,7 +23,9 @@ final class LifecycleBackups {
         /** Deletes a group, creates it again, and restores it. */
         RESTORE_INTO_NEW_GROUP,
         /** Wipes all disks, founds the cluster again, and restores the latest backup of each name. */
-        RESTORE_INTO_NEW_CLUSTER
+        RESTORE_INTO_NEW_CLUSTER,
+        /** Wipes all disks of plain nodes, and starts the founders with {@code --restore}. */
+        START_FROM_BACKUP
     }
 
     private static final long TIMEOUT_NANOS = 20 * SECOND;
@@ -52,10 +54,10 @@ final class LifecycleBackups {
         run.eventQueue().in(random.between(0, settings.operationPauseNanos()), () -> {
             boolean needsBackup = files.isEmpty() || random.happens(0.3);
             Operation operation = needsBackup ? Operation.BACKUP : random.oneOf(settings.operations());
-            if (operation == Operation.RESTORE_INTO_NEW_CLUSTER && hasLostAllDisks) {
+            if (operation.compareTo(Operation.RESTORE_INTO_NEW_CLUSTER) >= 0 && hasLostAllDisks) {
                 operation = Operation.RESTORE;
             }
-            if (run.hasFaults() && execute(operation)) {
+            if (run.hasFaults() && !run.recovery().hasBegun() && execute(operation)) {
                 run.count("operation " + operation);
             }
             if (run.hasFaults()) {
@@ -74,6 +76,7 @@ final class LifecycleBackups {
             case RESTORE_INTO_NEW_GROUP ->
                 !run.settings().isPlain() && run.operator().client().delete(file.name) && create(file) && restore(file);
             case RESTORE_INTO_NEW_CLUSTER -> restoreIntoNewCluster();
+            case START_FROM_BACKUP -> run.settings().isPlain() && startFrom(file);
             default -> restore(file);
         };
     }
@@ -111,7 +114,7 @@ final class LifecycleBackups {
 
     private boolean restoreIntoNewCluster() {
         hasLostAllDisks = true;
-        run.foundAgain();
+        run.foundAgain(Optional.empty());
         run.threads()
                 .sleep(random.between(0, 3) * run.settings().electionTimeout().toNanos());
         List<String> names = new ArrayList<>();
@@ -124,6 +127,12 @@ final class LifecycleBackups {
             }
         }
         return isComplete;
+    }
+
+    private boolean startFrom(BackupFile file) {
+        hasLostAllDisks = true;
+        run.foundAgain(Optional.of(file.bytes));
+        return true;
     }
 
     private Optional<GroupCopy> copyOf(String name) {

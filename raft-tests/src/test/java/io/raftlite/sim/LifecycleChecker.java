@@ -37,6 +37,7 @@ final class LifecycleChecker {
     private final LifecycleRun run;
     private final CatalogChecker catalogs;
     private final DataChecker data;
+    private final RecoveryChecker recoveries;
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
 
     /** The groups of each name, in the order of their first acknowledgements. */
@@ -58,6 +59,11 @@ final class LifecycleChecker {
         this.run = run;
         this.catalogs = new CatalogChecker(run, this);
         this.data = new DataChecker(run, this);
+        this.recoveries = new RecoveryChecker(run, this);
+    }
+
+    RecoveryChecker recoveries() {
+        return recoveries;
     }
 
     DataChecker data() {
@@ -70,6 +76,7 @@ final class LifecycleChecker {
         groups.clear();
         groups.put(root.id, root);
         everRemoved.clear();
+        recoveries.forget();
     }
 
     CatalogChecker catalogs() {
@@ -118,9 +125,16 @@ final class LifecycleChecker {
     /** Records that a node runs a copy. */
     GroupCopy opened(LifecycleHost host, String name, String id, long incarnation, List<NodeId> founders) {
         boolean isRunTime = host.volume().exists(directory(name).resolve("group"));
-        GroupHistory group = groups.computeIfAbsent(id, none -> new GroupHistory(name, id, isRunTime));
+        GroupHistory group = recoveries
+                .opened(host.copy(name), id, incarnation)
+                .orElseGet(() -> groups.computeIfAbsent(id, none -> new GroupHistory(name, id, isRunTime)));
         group.founders.addAll(founders);
         if (name.equals(Catalog.NAME) || name.equals(LifecycleProgram.PLAIN)) {
+            if (root != null && root != group) {
+                // The id of a cluster that starts from a backup depends on that file.
+                groups.remove(root.id);
+            }
+            run.initialBackup().map(NumberList::summaryIn).ifPresent(state -> group.initial = state);
             root = group;
         }
         GroupCopy before = host.copy(name);
@@ -138,6 +152,7 @@ final class LifecycleChecker {
         group.copies.remove(copy);
         group.copies.add(copy);
         copy.state = GroupCopy.State.KEPT;
+        copy.cluster = id;
         host.add(copy);
         run.note(() ->
                 copy + " begins as " + (copy.isFounder ? "a founder" : "a joiner") + ", incarnation " + incarnation);
@@ -163,7 +178,13 @@ final class LifecycleChecker {
         if (configuration != before.configuration() && configuration.logId() != 0) {
             group.proposedLogs.add(configuration.logId());
         }
-        if (status.logId() != 0 && status.logId() != copy.logId) {
+        recoveries.stepped(copy, before, status);
+        if (copy.isRecovered()) {
+            // The survivors may derive different ids for the log that they continue.
+            if (status.logId() != 0 && copy.logId == 0) {
+                identified(copy, group.logs.isEmpty() ? status.logId() : group.firstLog());
+            }
+        } else if (status.logId() != 0 && status.logId() != copy.logId) {
             identified(copy, status.logId());
             copy.lastIndexBeforeId = before.lastIndex();
         } else if (status.logId() == 0 && status.lastIndex() <= copy.lastIndexBeforeId) {
@@ -174,6 +195,8 @@ final class LifecycleChecker {
         if (status.configurationIndex() > group.committedIndex
                 && status.configurationIndex() <= status.commitIndex()
                 && copy.logId == group.firstLog()
+                && copy.isCurrent()
+                && configuration.recoveries() == group.committed.recoveries()
                 && !configuration.members().isEmpty()) {
             boolean grows =
                     configuration.members().size() > group.committed.members().size();
@@ -207,7 +230,7 @@ final class LifecycleChecker {
         return catalog == null || catalog.logId == 0 ? root.firstLog() : catalog.logId;
     }
 
-    private void committed(GroupHistory group, Status status) {
+    void committed(GroupHistory group, Status status) {
         Configuration next = status.configuration();
         for (Member member : group.committed.members()) {
             boolean waits = next.member(member.id())
@@ -293,7 +316,7 @@ final class LifecycleChecker {
     void tick() {
         for (LifecycleHost host : run.hosts()) {
             for (GroupCopy copy : List.copyOf(host.copies())) {
-                if (!copy.runs() && !isInPlace(copy)) {
+                if (copy.isKept() && !copy.runs() && !isInPlace(copy)) {
                     gone(copy);
                 }
             }
@@ -358,6 +381,11 @@ final class LifecycleChecker {
             }
             ofData.accept(applied);
         };
+    }
+
+    /** Lets the earlier groups with its name come back, because a recovery has lost a group. */
+    void forgetName(GroupHistory lost) {
+        bearers.values().forEach(known -> known.remove(lost));
     }
 
     /** Returns the groups that have had the name of a copy, in the cluster that its log was founded in. */

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.CatalogRoutes;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -104,6 +105,18 @@ final class LifecycleClient {
     boolean prune(String name, NodeId node) {
         return repeat(new Request("DELETE", "/api/v1/leftovers/" + name, "", "", null), () -> node)
                 .isOk();
+    }
+
+    /** Asks a survivor once to plan and stage a recovery. */
+    SimHttp.Reply recover(NodeId node, Collection<String> lost) {
+        String body = "{\"lost\":[\"" + String.join("\",\"", lost) + "\"],\"confirm\":true}";
+        CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
+        run.nemesis().aimAt(run.host(node));
+        send(new Request("POST", "/api/v1/recover", body, "", null), node, result);
+        run.threads().await(result::isDone, 6 * TIMEOUT_NANOS);
+        result.complete(SimHttp.Reply.TIMEOUT);
+        run.note(() -> "the plan is " + result.join().text());
+        return result.join();
     }
 
     private SimHttp.Reply repeat(Request request, Supplier<NodeId> nodes) {

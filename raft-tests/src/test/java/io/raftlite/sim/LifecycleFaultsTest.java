@@ -31,6 +31,8 @@ class LifecycleFaultsTest {
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
 
+    private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
+
     @Test
     void nodes_keep_their_guarantees_while_they_are_operated() {
         Long only = Long.getLong("raft.seed");
@@ -56,6 +58,8 @@ class LifecycleFaultsTest {
                     .containsAll(names("", LifecycleSituation.values()))
                     .containsAll(names("operation ", LifecycleOperator.Operation.values()))
                     .containsAll(names("operation ", LifecycleBackups.Operation.values()))
+                    .containsAll(names("operation ", LifecycleRecovery.Operation.values()))
+                    .containsAll(names("plan ", OUTCOMES.toArray()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()))
                     .contains("rejection RESTORED");

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
@@ -41,6 +43,9 @@ final class LifecycleHost implements SimMachine {
     private NodeId contact;
 
     private boolean isInstalled;
+    private boolean isHeld;
+    private boolean isLost;
+    private boolean hasReturned;
     private boolean isOff;
     private boolean wasCalledWiped;
     private long downUntilNanos;
@@ -64,6 +69,9 @@ final class LifecycleHost implements SimMachine {
      * @param join null to found the cluster
      */
     void install(NodeId join, long delayNanos) {
+        if (isLost) {
+            wipe(0);
+        }
         contact = join;
         isInstalled = true;
         startIn(delayNanos);
@@ -88,7 +96,7 @@ final class LifecycleHost implements SimMachine {
     }
 
     private void start() {
-        if (jvm != null || !isInstalled || now() < downUntilNanos) {
+        if (jvm != null || !(isInstalled || hasReturned) || isHeld || now() < downUntilNanos) {
             return;
         }
         note(() -> contact == null ? "starts" : "starts with --join " + contact);
@@ -132,6 +140,7 @@ final class LifecycleHost implements SimMachine {
         return volume.wasShort()
                 || volume.hasFailed()
                 || wasCalledWiped
+                || isLost
                 || copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog());
     }
 
@@ -160,7 +169,7 @@ final class LifecycleHost implements SimMachine {
     /** Closes the node in order, as on {@code SIGTERM}, and keeps it down for a time. */
     void stop(long downNanos) {
         SimJvm own = jvm;
-        if (own == null || !program.beginClose()) {
+        if (program == null || !program.beginClose()) {
             return;
         }
         note(() -> "is asked to stop");
@@ -184,7 +193,7 @@ final class LifecycleHost implements SimMachine {
         if (ending == null) {
             return;
         }
-        program.observe();
+        afterEvent();
         note(() -> losesPower ? "loses its power" : "ends");
         jvm = null;
         program = null;
@@ -210,6 +219,11 @@ final class LifecycleHost implements SimMachine {
         copies.values().forEach(run.checker()::wiped);
         copies.clear();
         wasCalledWiped = false;
+        isLost = false;
+        hasReturned = false;
+        if (contact != null && run.host(contact).isLost) {
+            contact = run.operator().anyNodeBut(id);
+        }
         refusal = "";
         volume = new MemoryVolume(random.next(), this::syncing);
         startIn(downNanos);
@@ -219,6 +233,60 @@ final class LifecycleHost implements SimMachine {
     void retire() {
         isInstalled = false;
         wipe(0);
+    }
+
+    /** Takes the machine away with its disk. The checker does not look at its status any more. */
+    void lose() {
+        end(true);
+        isInstalled = false;
+        isLost = true;
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+
+    /** Starts a lost machine with its old data, unless another one has its id by now. */
+    void returnFromLoss() {
+        run.count(LifecycleSituation.LOST_NODE_RETURNED, isLost);
+        hasReturned = isLost;
+        startIn(0);
+    }
+
+    /** Stops the node, in order if it can, and keeps it down until {@link #release}. */
+    void hold() {
+        isHeld = true;
+        if (isListening() && program.hasStarted() && random.happens(0.7)) {
+            stop(0);
+        } else {
+            crash(0);
+        }
+    }
+
+    void release() {
+        isHeld = false;
+        comeBack();
+    }
+
+    /** Restarts a node that does not run all its groups after a fault of its disk, because it tries only once to open their data. */
+    void restartIfIncomplete() {
+        if (isAwake() && hasExcuse() && !copies.values().stream().allMatch(GroupCopy::runs)) {
+            stop(0);
+        }
+    }
+
+    /** Runs a command on the disk of the stopped node, and returns whether it has succeeded; blocks. */
+    boolean runCommand(BooleanSupplier command) {
+        if (jvm != null) {
+            return false;
+        }
+        SimJvm own = new SimJvm(this, run.eventQueue(), volume, random);
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        jvm = own;
+        own.enterIn(threadNanos(), () -> result.complete(command.getAsBoolean() && !own.hasEnded()));
+        run.threads().await(() -> result.isDone() || own.hasEnded(), 200 * SECOND);
+        crash(0);
+        return result.getNow(false);
     }
 
     /** Ends the process at the end of a run. */
@@ -313,7 +381,7 @@ final class LifecycleHost implements SimMachine {
     /** Notices the call of a member that knows another disk of this node. */
     void called(Handshake receiver, Handshake sender) {
         boolean isOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != receiver.incarnation();
-        if (isOtherDisk && !SimJvm.current().hasEnded()) {
+        if (isOtherDisk && !isLost && !SimJvm.current().hasEnded()) {
             run.count(LifecycleSituation.NODE_CALLED_WIPED, !wasCalledWiped);
             run.count(
                     LifecycleSituation.SOLE_FOUNDER_CALLED_WIPED,
@@ -332,7 +400,9 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
-        program.observe();
+        if (program != null && !isLost) {
+            program.observe();
+        }
     }
 
     /** Returns the program that runs; null if none does. */

@@ -97,6 +97,15 @@ final class LifecycleNemesis {
         }
     }
 
+    /** Lets a node miss what the others do for a time. */
+    void detach(LifecycleHost host, long nanos) {
+        if (random.happens(0.5)) {
+            host.crash(nanos);
+        } else {
+            partition(List.of(host), nanos);
+        }
+    }
+
     private void injectSoon(LifecycleHost host, GroupCopy copy) {
         run.eventQueue()
                 .in(random.between(0, random.oneOf(List.of(0L, 2L, 4L, 20L)) * roundNanos()), () -> inject(host, copy));

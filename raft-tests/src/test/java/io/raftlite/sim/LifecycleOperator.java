@@ -63,7 +63,7 @@ final class LifecycleOperator {
     void start() {
         LifecycleSettings settings = run.settings();
         run.eventQueue().in(random.between(0, settings.operationPauseNanos() * settings.operators()), () -> {
-            if (run.hasFaults() && checker.root() != null) {
+            if (run.hasFaults() && checker.root() != null && !run.recovery().isRecovering()) {
                 String name = random.oneOf(settings.names());
                 Operation operation = random.oneOf(settings.operations());
                 boolean lacksGroup =
@@ -166,6 +166,21 @@ final class LifecycleOperator {
         return client.move(group.name(), from.value(), to.value());
     }
 
+    /** Moves a group away from a node, or deletes it. */
+    void takeGroupFrom(NodeId node) {
+        List<GroupEntry> groups = catalog().groups().values().stream()
+                .filter(group -> group.members().has(node.value()))
+                .toList();
+        if (groups.isEmpty()) {
+            return;
+        }
+        GroupEntry group = random.oneOf(groups);
+        NodeId to = prefer(checker.nodes(), other -> !group.members().has(other.value()), 1);
+        var unused = random.happens(0.75)
+                ? client.move(group.name(), node.value(), to.value())
+                : client.delete(group.name());
+    }
+
     /** Cancels the open move, or one that it begins itself. */
     private boolean cancel(GroupEntry group) {
         if (group.move().isEmpty()) {
@@ -199,9 +214,10 @@ final class LifecycleOperator {
     }
 
     /** Adds a node on a machine that is not in use. */
-    private Optional<NodeId> addNode() {
+    Optional<NodeId> addNode() {
         return run.hosts().stream()
                 .filter(host -> !host.isInstalled() && !checker.nodes().contains(host.id()))
+                .filter(host -> !run.recovery().isRecovering())
                 .findFirst()
                 .filter(this::addNode)
                 .map(LifecycleHost::id);
@@ -291,6 +307,9 @@ final class LifecycleOperator {
 
     /** Mostly keeps a majority of each group, because only a recovery could follow. */
     private boolean mayWipe(LifecycleHost host) {
+        if (run.recovery().hasBegun()) {
+            return false;
+        }
         return (run.hasFaults() && run.settings().isReckless())
                 || liveGroups().stream()
                         .filter(group -> group == checker.root() || random.happens(0.7))

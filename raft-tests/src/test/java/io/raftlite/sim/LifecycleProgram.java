@@ -14,7 +14,9 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.replica.StateMachine;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -85,7 +87,7 @@ final class LifecycleProgram {
         }
     }
 
-    private NodeConfig config() {
+    private NodeConfig config() throws NodeException {
         LifecycleSettings settings = run.settings();
         Map<String, URI> founders = new TreeMap<>();
         settings.founderIds().forEach(id -> founders.put(id, SimSockets.address(NodeId.of(id))));
@@ -93,11 +95,22 @@ final class LifecycleProgram {
         NodeConfig.Builder builder = host.contact() == null
                 ? NodeConfig.builder("raft", id, founders)
                 : NodeConfig.joining(id, SimSockets.address(host.id()), SimSockets.address(host.contact()));
+        if (host.contact() == null && run.initialBackup().isPresent()) {
+            builder.restore(store(run.initialBackup().get()));
+        }
         return builder.data(MemoryVolume.DATA)
                 .electionTimeout(settings.electionTimeout())
                 .heartbeat(settings.electionTimeout().dividedBy(3))
                 .snapshotBytes(settings.snapshotBytes())
                 .build();
+    }
+
+    private static Path store(byte[] backup) throws NodeException {
+        try {
+            return SimFiles.write(MemoryVolume.DATA.resolveSibling("backup"), backup);
+        } catch (IOException failure) {
+            throw new NodeException("cannot store the backup: " + failure);
+        }
     }
 
     /** Tries again after a refusal, which need not last: the contact may be down, or a run-time group may have the name. */
@@ -132,6 +145,10 @@ final class LifecycleProgram {
         machines.put(name, list);
         run.count(LifecycleSituation.DATABASE_OPENED, run.settings().hasDatabases());
         return run.settings().hasDatabases() ? new DurableNumberList(list, name.hashCode() % 2 == 0) : list;
+    }
+
+    boolean hasStarted() {
+        return closer != null;
     }
 
     /** Returns whether {@link #close} may be called. */

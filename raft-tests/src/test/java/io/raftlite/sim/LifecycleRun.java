@@ -41,7 +41,9 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleNemesis nemesis;
     private final LifecycleWorkload workload;
     private final LifecycleBackups backups;
+    private final LifecycleRecovery recovery;
     private final Lots random;
+    private Optional<byte[]> initialBackup = Optional.empty();
     private boolean hasFaults = true;
 
     LifecycleRun(long seed) {
@@ -53,6 +55,7 @@ final class LifecycleRun implements SimWorld {
         this.random = new Lots(seed, "clients");
         this.workload = new LifecycleWorkload(this, random);
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
+        this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
@@ -65,8 +68,12 @@ final class LifecycleRun implements SimWorld {
         eventQueue.limit(MAX_EVENTS);
         Optional<Throwable> failure = threads.run(() -> {
             begin();
+            settings.disasters().recovery().ifPresent(operation -> eventQueue.in(0, () -> loseMajority(operation)));
             threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
             endFaults();
+            while (recovery.hasBegun()) {
+                threads.sleep(SECOND);
+            }
             checkLiveness();
         });
         counts.put("runs", 1L);
@@ -96,12 +103,24 @@ final class LifecycleRun implements SimWorld {
         }
     }
 
-    /** Loses all disks, and starts the first nodes again with their usual flags. */
-    void foundAgain() {
+    /** Returns the file in the {@code --restore} of the founders. */
+    Optional<byte[]> initialBackup() {
+        return initialBackup;
+    }
+
+    /** Loses all disks, and starts the first nodes again with their usual flags, and perhaps with {@code --restore}. */
+    void foundAgain(Optional<byte[]> backup) {
+        initialBackup = backup;
         note(() -> "all disks are lost");
         hosts.values().forEach(LifecycleHost::retire);
         checker.forgetCluster();
         install(10 * SECOND);
+    }
+
+    private void loseMajority(LifecycleRecovery.Operation operation) {
+        double share = settings.disasters().recoveryAfter();
+        threads.await(() -> eventQueue.executed() > share * MAX_FAULT_EVENTS, (long) (share * settings.faultsNanos()));
+        recovery.execute(operation);
     }
 
     private void tick() {
@@ -200,6 +219,10 @@ final class LifecycleRun implements SimWorld {
 
     LifecycleOperator operator() {
         return operator;
+    }
+
+    LifecycleRecovery recovery() {
+        return recovery;
     }
 
     LifecycleNemesis nemesis() {

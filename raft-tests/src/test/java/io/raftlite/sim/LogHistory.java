@@ -4,6 +4,7 @@ import io.raftlite.sim.NumberList.Summary;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -25,16 +26,45 @@ final class LogHistory {
     /** The highest index at which a write or a restore was acknowledged. */
     long acknowledgedIndex;
 
-    /** Returns the states from an index on; from 0 on, also the empty one. */
+    /** The state with which the log begins. */
+    private final Summary initial;
+
+    /** The last step before a recovery; null if there was none. */
+    Step lost;
+
+    LogHistory(Summary initial) {
+        this.initial = initial;
+    }
+
+    /** Returns the index of the last acknowledged write that a copy has on its disk, also if it does not know of the commit. */
+    long lastAcknowledgedIn(GroupCopy copy) {
+        return terms.headMap(copy.status.durableIndex(), true).descendingMap().entrySet().stream()
+                .filter(write -> write.getValue() == copy.lastTerm)
+                .mapToLong(write -> write.getKey())
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Drops the steps after an index, and returns their states. */
+    List<Summary> rewind(long keptIndex) {
+        List<Summary> dropped = statesFrom(keptIndex + 1);
+        lost = steps.isEmpty() ? null : steps.lastEntry().getValue();
+        steps.tailMap(keptIndex, false).clear();
+        terms.tailMap(keptIndex, false).clear();
+        acknowledgedIndex = Objects.requireNonNullElse(steps.floorKey(acknowledgedIndex), 0L);
+        return dropped;
+    }
+
+    /** Returns the states from an index on; from 0 on, also the initial one. */
     List<Summary> statesFrom(long index) {
-        List<Summary> states = new ArrayList<>(index == 0 ? List.of(Summary.EMPTY) : List.of());
+        List<Summary> states = new ArrayList<>(index == 0 ? List.of(initial) : List.of());
         steps.tailMap(index).values().forEach(step -> states.add(step.after));
         return states;
     }
 
     /** Returns a write that begins neither with the state of the step before it, nor with one of these. */
     Optional<Step> findBreak(List<Summary> restored) {
-        Summary state = Summary.EMPTY;
+        Summary state = initial;
         for (Step step : steps.values()) {
             if (step.before != null && !step.before.equals(state) && !restored.contains(step.before)) {
                 return Optional.of(step);

@@ -22,8 +22,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileAttributeView;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +37,8 @@ import java.util.stream.Stream;
  * simulated machine. A method of {@code Files} that is missing here fails the run; no call reaches a real disk.
  */
 public final class SimFiles {
+    private static final UserPrincipal OWNER = () -> "raft";
+
     private SimFiles() {}
 
     private static MemoryVolume volume() {
@@ -187,13 +192,23 @@ public final class SimFiles {
     }
 
     /**
-     * Returns attributes with only a file key. The key names the process, because the file locks of a crashed one stay
+     * Returns attributes with only an owner and a file key. The key names the process, because the file locks of a crashed one stay
      * in a static map.
      */
     public static <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options) {
         String key = SimJvm.current().pid() + ":" + path;
         return type.cast(Proxy.newProxyInstance(
-                SimFiles.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> key));
+                SimFiles.class.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> method.getName().equals("owner") ? OWNER : key));
+    }
+
+    public static <V extends FileAttributeView> V getFileAttributeView(
+            Path path, Class<V> type, LinkOption... options) {
+        return type.cast(Proxy.newProxyInstance(
+                SimFiles.class.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> readAttributes(path, PosixFileAttributes.class)));
     }
 
     public static FileChannel open(Path path, OpenOption... options) throws IOException {

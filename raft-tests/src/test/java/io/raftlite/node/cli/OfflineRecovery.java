@@ -1,0 +1,34 @@
+package io.raftlite.node.cli;
+
+import io.raftlite.node.api.ProcessLog;
+import io.raftlite.node.storage.MemoryVolume;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+
+/** Runs {@code raft-node recover} on the disk of a simulated machine. */
+public final class OfflineRecovery {
+    private OfflineRecovery() {}
+
+    /** Replaces {@link LogSetup#apply}, which changes the logging of the whole test. */
+    public static ProcessLog apply(String level, String format) {
+        return null;
+    }
+
+    /** Returns whether the command has succeeded or was refused, so that a repetition would change nothing. */
+    public static boolean run(String members, Consumer<String> lines) {
+        StringWriter text = new StringWriter();
+        try {
+            CommandLine.ParseResult parsed = new CommandLine(RecoverCommand.spec())
+                    .parseArgs("--members", members, "--data", MemoryVolume.DATA.toString(), "--yes");
+            return RecoverCommand.run(parsed, new PrintWriter(text)) == CommandLine.ExitCode.OK;
+        } catch (IOException | IllegalArgumentException failure) {
+            text.append(failure.toString());
+            return failure instanceof IllegalArgumentException;
+        } finally {
+            text.toString().lines().forEach(lines);
+        }
+    }
+}

@@ -1,0 +1,340 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.raftlite.NodeId;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.cli.OfflineRecovery;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Loses the majority of a {@link LifecycleRun} for good, and recovers the cluster as the manual says. The faults go on meanwhile; the
+ * other operators wait.
+ */
+final class LifecycleRecovery {
+    enum Operation {
+        /** Lets a survivor plan and stage the recovery, and restarts the survivors. */
+        RECOVER,
+        /** Runs {@code raft-node recover} on the directory of each survivor. */
+        RECOVER_OFFLINE
+    }
+
+    /** How long each step may take after the faults. */
+    private static final long TIMEOUT_NANOS = 180 * SECOND;
+
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final LifecycleWorkload workload;
+    private final Lots random;
+    private final List<NodeId> survivors = new ArrayList<>();
+    private final Set<String> calledLost = new TreeSet<>();
+
+    /** The survivors that a plan has told to restart. */
+    private final Set<NodeId> staged = new TreeSet<>();
+
+    private boolean hasBegun;
+    private boolean isRecovering;
+
+    LifecycleRecovery(LifecycleRun run, LifecycleWorkload workload, Lots random) {
+        this.run = run;
+        this.checker = run.checker();
+        this.workload = workload;
+        this.random = random;
+    }
+
+    /** Returns whether the survivors are chosen, and not all groups have taken a write after the recovery. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Returns whether the majority is lost, and not all groups have taken a write after the recovery. */
+    boolean isRecovering() {
+        return isRecovering;
+    }
+
+    /** Returns whether the cluster was recovered. */
+    boolean hasEnded() {
+        return !hasBegun && !survivors.isEmpty();
+    }
+
+    /** Runs the whole disaster, as soon as the cluster is fit for it; blocks. */
+    void execute(Operation operation) {
+        while (run.hasFaults() && healthyNodes().size() < 2) {
+            run.threads().sleep(2 * SECOND);
+        }
+        if (!run.hasFaults()) {
+            return;
+        }
+        hasBegun = true;
+        chooseSurvivors();
+        letSurvivorsLag();
+        survivors.retainAll(healthyNodes());
+        if (!survivors.isEmpty()) {
+            isRecovering = true;
+            loseOthers();
+            if (operation == Operation.RECOVER) {
+                recoverOnline();
+            } else {
+                recoverOffline();
+            }
+            awaitWrites(operation);
+            run.count("operation " + operation);
+        }
+        isRecovering = false;
+        hasBegun = false;
+    }
+
+    /** Returns the members with the data of the cluster; none if that has broken the rules of Raft, or has a second log. */
+    private List<NodeId> healthyNodes() {
+        GroupHistory root = checker.root();
+        if (root == null || root.logs.size() != 1 || root.hasUnrecordedLoss) {
+            return List.of();
+        }
+        return RecoveryChecker.survivingMembers(root).stream()
+                .map(GroupCopy::id)
+                .sorted()
+                .toList();
+    }
+
+    /** Three survivors have a majority without the best of them. They are no majority of the cluster if some are learners. */
+    private void chooseSurvivors() {
+        boolean hasLearners = random.happens(0.4);
+        for (int tries = 0; hasLearners && tries < 3 && checker.nodes().size() < 5; tries++) {
+            var unused = run.operator().addNode();
+        }
+        List<NodeId> candidates = new ArrayList<>(healthyNodes());
+        int half = checker.nodes().size() / 2;
+        // With more than half of the nodes, only some groups need a recovery.
+        long count = hasLearners ? 3 : random.happens(0.15) ? half + 1 : random.between(1, Math.max(1, half));
+        while (survivors.size() < count && candidates.size() > 1) {
+            NodeId node = random.oneOf(candidates);
+            candidates.remove(node);
+            survivors.add(node);
+            if (hasLearners && survivors.size() > 1) {
+                run.operator().client().members(checker.root(), "demote", node, "");
+            }
+        }
+    }
+
+    /** Keeps some survivors away while the others take writes, and move and delete their groups. */
+    private void letSurvivorsLag() {
+        long nanos = random.between(0, 15 * SECOND);
+        for (NodeId node : survivors) {
+            if (random.happens(node.equals(survivors.get(0)) && survivors.size() > 1 ? 0.2 : 0.8)) {
+                long delayNanos = random.between(0, nanos / 3);
+                run.eventQueue().in(delayNanos, () -> {
+                    run.nemesis().detach(run.host(node), nanos - delayNanos);
+                    if (random.happens(0.6)) {
+                        run.operator().takeGroupFrom(node);
+                    }
+                });
+            }
+        }
+        for (int round = 0; round < 5; round++) {
+            run.threads().sleep(nanos / 5);
+            workload.runningCopies().stream()
+                    .filter(copy -> copy.status.isLeader())
+                    .forEach(workload::use);
+        }
+        run.threads().sleep(random.between(0, 10 * FaultContext.MILLI));
+    }
+
+    private void loseOthers() {
+        run.note(() -> "all nodes are lost but " + survivors);
+        List<LifecycleHost> lost = run.hosts().stream()
+                .filter(host -> host.isInstalled() && !survivors.contains(host.id()))
+                .toList();
+        lost.forEach(LifecycleHost::lose);
+        lost.forEach(host -> calledLost.add(host.id().value()));
+        checker.recoveries().lost(survivors);
+        for (LifecycleHost host : lost) {
+            if (random.happens(0.5)) {
+                returnLater(host);
+            }
+        }
+        run.threads().sleep(random.between(0, 5 * SECOND));
+    }
+
+    /** Starts a lost node with its old data, once the groups that have it as a member have given it up. */
+    private void returnLater(LifecycleHost host) {
+        run.eventQueue().in(random.between(0, 4 * SECOND), () -> {
+            boolean isMember = host.copies().stream()
+                    .anyMatch(copy -> copy.group.committed.contains(host.id())
+                            && !RecoveryChecker.survivingMembers(copy.group).isEmpty());
+            if (isRecovering || isMember) {
+                returnLater(host);
+            } else {
+                host.returnFromLoss();
+            }
+        });
+    }
+
+    private List<LifecycleHost> shuffledSurvivors() {
+        List<NodeId> left = new ArrayList<>(survivors);
+        List<LifecycleHost> hosts = new ArrayList<>();
+        while (!left.isEmpty()) {
+            hosts.add(run.host(left.remove((int) random.between(0, left.size() - 1L))));
+        }
+        return hosts;
+    }
+
+    /** A plan may leave a group undecided until the others run again. */
+    private void recoverOnline() {
+        repeat("recover fails", () -> restartStaged(requestRecovery()));
+    }
+
+    /** Restarts the survivors in any order, and returns whether the last plan in between was complete. */
+    private boolean restartStaged(boolean wasComplete) {
+        boolean isComplete = wasComplete;
+        while (!staged.isEmpty()) {
+            LifecycleHost host = run.host(random.oneOf(survivors));
+            if (staged.remove(host.id()) || random.happens(0.2)) {
+                host.hold();
+                run.threads().await(() -> host.jvm() == null, TIMEOUT_NANOS);
+                host.release();
+                pause();
+                if (run.hasFaults() && random.happens(0.15)) {
+                    isComplete = requestRecovery();
+                }
+            }
+        }
+        return isComplete;
+    }
+
+    /** Returns whether a plan has decided about each group, and all survivors have it. */
+    private boolean requestRecovery() {
+        if (run.hasFaults() && random.happens(0.2)) {
+            interrupt(run.host(random.oneOf(survivors)));
+        }
+        Optional<Catalog.State> catalog = survivors.stream()
+                .flatMap(node -> Optional.ofNullable(run.host(node).program()).map(LifecycleProgram::catalog).stream())
+                .max(Comparator.comparingLong(Catalog.State::index));
+        SimHttp.Reply reply = run.operator().client().recover(random.oneOf(survivors), calledLost);
+        if (reply.status() / 100 != 4) {
+            checker.recoveries()
+                    .plans(catalog.orElseGet(() -> checker.catalogs().stateAt(0)));
+        }
+        if (!reply.isOk()) {
+            // The survivors may know other nodes than the operator does.
+            LifecycleSettings.IDS.stream()
+                    .filter(id ->
+                            !survivors.contains(NodeId.of(id)) && reply.text().contains(id + " does not respond"))
+                    .forEach(calledLost::add);
+            calledLost.removeIf(id -> calledLost.size() > 1 && reply.text().contains(id + "' is not one of"));
+            return false;
+        }
+        reply.json().getAsJsonArray("restart").forEach(node -> staged.add(NodeId.of(node.getAsString())));
+        boolean isComplete = true;
+        for (JsonElement element : reply.json().getAsJsonArray("groups")) {
+            JsonObject group = element.getAsJsonObject();
+            String source = group.get("source").getAsString();
+            run.count("plan " + group.get("outcome").getAsString());
+            isComplete &= !group.get("outcome").getAsString().equals("blocked");
+            if (!source.isEmpty()) {
+                checker.recoveries().promised(group.get("group").getAsString(), NodeId.of(source));
+            }
+        }
+        return isComplete;
+    }
+
+    private void interrupt(LifecycleHost host) {
+        host.volume().crashAfter(random.between(0, 12), () -> {
+            run.count(LifecycleSituation.RECOVERY_INTERRUPTED, true);
+            host.crash(0);
+        });
+    }
+
+    private void recoverOffline() {
+        survivors.forEach(node -> run.host(node).hold());
+        String members = String.join(",", survivors.stream().map(NodeId::value).toList());
+        for (LifecycleHost host : shuffledSurvivors()) {
+            repeat("recover fails at " + host.id(), () -> runCommand(host, members));
+            if (random.happens(0.2)) {
+                repeat("a second recover fails at " + host.id(), () -> runCommand(host, members));
+            }
+            host.release();
+            pause();
+        }
+    }
+
+    private boolean runCommand(LifecycleHost host, String members) {
+        run.threads().await(() -> host.jvm() == null, TIMEOUT_NANOS);
+        if (run.hasFaults() && random.happens(0.3)) {
+            interrupt(host);
+        }
+        return host.runCommand(() -> OfflineRecovery.run(members, line -> host.note(() -> "prints: " + line)));
+    }
+
+    /** Waits between two survivors, often long enough for an election. */
+    private void pause() {
+        long timeoutNanos = run.settings().electionTimeout().toNanos();
+        run.threads().sleep(random.between(0, random.happens(0.6) ? 6 * timeoutNanos : SECOND));
+    }
+
+    /** If the directories have led to different plans, the groups wait, and their nodes advise {@code raft-client recover}. */
+    private void awaitWrites(Operation operation) {
+        long deadlineNanos =
+                run.eventQueue().now() + 10 * run.settings().electionTimeout().toNanos();
+        while (operation == Operation.RECOVER_OFFLINE && !takeWrites()) {
+            run.threads().sleep(SECOND);
+            if (run.eventQueue().now() > deadlineNanos) {
+                run.count(LifecycleSituation.OFFLINE_RECOVERY_REPEATED_ONLINE, true);
+                recoverOnline();
+                break;
+            }
+        }
+        repeat(
+                () -> "a group takes no write after the recovery: "
+                        + checker.recoveries().awaited(),
+                this::takeWrites);
+    }
+
+    /** Returns whether all groups have taken a write by now. */
+    private boolean takeWrites() {
+        for (GroupHistory group : List.copyOf(checker.recoveries().awaited())) {
+            if (takesWrite(group)) {
+                group.isCutOff = false;
+                checker.recoveries().awaited().remove(group);
+            }
+        }
+        return checker.recoveries().awaited().isEmpty();
+    }
+
+    private boolean takesWrite(GroupHistory group) {
+        GroupCopy leader = group.copies.stream()
+                .filter(copy -> copy.isKept() && copy.isCurrent() && copy.runs() && copy.status.isLeader())
+                .findAny()
+                .orElse(null);
+        if (leader == null || group.name.equals(Catalog.NAME)) {
+            return leader != null && leader.status.commitIndex() == leader.status.lastIndex();
+        }
+        CompletableFuture<Boolean> isDone = workload.write(leader, false);
+        run.threads().await(isDone::isDone, 2 * SECOND);
+        return isDone.getNow(false);
+    }
+
+    private void repeat(String violation, BooleanSupplier step) {
+        repeat(() -> violation, step);
+    }
+
+    /** Repeats a step until it succeeds. It must do so soon after the faults. */
+    private void repeat(Supplier<String> violation, BooleanSupplier step) {
+        long calmNanos = run.eventQueue().now();
+        while (!step.getAsBoolean()) {
+            calmNanos = run.hasFaults() ? run.eventQueue().now() : calmNanos;
+            SafetyChecker.require(run.eventQueue().now() - calmNanos < TIMEOUT_NANOS, violation.get());
+            run.threads().sleep(random.between(SECOND / 2, 2 * SECOND));
+            survivors.forEach(node -> run.host(node).restartIfIncomplete());
+        }
+    }
+}

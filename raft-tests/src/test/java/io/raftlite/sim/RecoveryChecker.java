@@ -1,0 +1,196 @@
+package io.raftlite.sim;
+
+import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Follows the groups of a {@link LifecycleRun} through a recovery. A recovered group gets a new cluster id, and keeps its history as
+ * far as a survivor had it. So the checks of its data go on, and notice each write that the recovery has dropped without need.
+ */
+final class RecoveryChecker {
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+
+    /** The recovered groups, by their new cluster ids. */
+    private final Map<String, GroupHistory> recovered = new HashMap<>();
+
+    /** The groups that must take writes after the recovery, and have not shown that yet. */
+    private final List<GroupHistory> awaited = new ArrayList<>();
+
+    /** The catalog as far as the survivors know it; null before the loss. */
+    private Catalog.State known;
+
+    RecoveryChecker(LifecycleRun run, LifecycleChecker checker) {
+        this.run = run;
+        this.checker = checker;
+    }
+
+    /** Forgets the recovered groups, after all disks were wiped. */
+    void forget() {
+        recovered.clear();
+    }
+
+    /** Records that all nodes but the survivors are lost. */
+    void lost(List<NodeId> survivors) {
+        known = checker.catalogs()
+                .stateAt(survivingMembers(checker.root()).stream()
+                        .filter(copy -> survivors.contains(copy.id()))
+                        .mapToLong(copy -> copy.committedIndex)
+                        .max()
+                        .orElseThrow());
+        for (GroupHistory group : checker.groups()) {
+            group.copies.stream()
+                    .filter(copy -> copy.isKept() && !survivors.contains(copy.id()))
+                    .forEach(copy -> copy.state = GroupCopy.State.LOST);
+            for (GroupCopy copy : group.copies) {
+                noteKept(copy);
+                copy.lostConfigurationIndex = copy.status.configurationIndex();
+            }
+            group.isCutOff = group.lacksMajority(survivors::contains);
+            if (isSound(group) && !survivingMembers(group).isEmpty()) {
+                awaited.add(group);
+            }
+            run.count(
+                    LifecycleSituation.SURVIVOR_MISSED_ITS_MOVE,
+                    group.isCutOff && group.copies.stream().anyMatch(copy -> !group.isDeleted && hasMissedMove(copy)));
+            run.count(
+                    LifecycleSituation.SURVIVOR_MISSED_A_DELETE,
+                    group.isDeleted && group.copies.stream().anyMatch(GroupCopy::isKept));
+        }
+    }
+
+    private static boolean isSound(GroupHistory group) {
+        return !group.isDeleted && group.logs.size() == 1 && !group.hasUnrecordedLoss;
+    }
+
+    private static boolean hasMissedMove(GroupCopy copy) {
+        return copy.isKept()
+                && copy.group.isRunTime
+                && copy.status.configuration().contains(copy.id())
+                && !copy.group.committed.contains(copy.id());
+    }
+
+    /** Returns the copies that are members of the first log, and know that. */
+    static List<GroupCopy> survivingMembers(GroupHistory group) {
+        return group.copies.stream()
+                .filter(copy -> copy.isKept() && copy.logId != 0 && copy.logId == group.firstLog())
+                .filter(copy -> group.committed.contains(copy.id()) && copy.recorded.contains(copy.id()))
+                .filter(copy -> !group.hasLostDisk(copy.id(), group.committed))
+                .toList();
+    }
+
+    /** Returns the groups that must take writes after the recovery. The caller removes those that have. */
+    List<GroupHistory> awaited() {
+        awaited.removeIf(group -> group.isDeleted);
+        return awaited;
+    }
+
+    /** Records that a node makes a plan. A catalog that was restarted may have applied less than before. */
+    void plans(Catalog.State best) {
+        known = best.index() < known.index() ? best : known;
+    }
+
+    /** Records that a plan promises a group to continue with the copy at a node. */
+    void promised(String name, NodeId source) {
+        GroupCopy copy = run.host(source).copy(name);
+        if (copy != null && isSound(copy.group) && !awaited.contains(copy.group)) {
+            awaited.add(copy.group);
+        }
+    }
+
+    /** Returns the recovered group that a node opens with this cluster id; empty for any other. */
+    Optional<GroupHistory> opened(GroupCopy before, String cluster, long incarnation) {
+        if (before != null && before.incarnation == incarnation && !before.cluster.equals(cluster)) {
+            run.note(() -> before + " is recovered as " + cluster);
+            noteKept(before);
+            recovered.put(cluster, before.group);
+            before.cluster = cluster;
+        }
+        return Optional.ofNullable(recovered.get(cluster));
+    }
+
+    private static void noteKept(GroupCopy copy) {
+        if (copy.isCurrent()) {
+            long acknowledged = copy.group.log(copy.group.firstLog()).lastAcknowledgedIn(copy);
+            copy.committedIndex = Math.max(copy.committedIndex, acknowledged);
+        }
+    }
+
+    /** Records a new status of a copy. A recovered cluster counts from its first leader on; until then, another plan may replace it. */
+    void stepped(GroupCopy copy, Status before, Status status) {
+        GroupHistory group = copy.group;
+        if (copy.isRecovered() && !copy.isCurrent() && status.isLeader()) {
+            checker.require(
+                    status.configuration().recoveries() > group.committed.recoveries(),
+                    group,
+                    "two recoveries of one group have a leader",
+                    copy);
+            requireNotOutdated(group, status.configuration());
+            rewind(group);
+            group.cluster = copy.cluster;
+            checker.committed(group, status);
+        }
+        if (!copy.isCurrent()) {
+            return;
+        }
+        copy.committedIndex = Math.max(copy.committedIndex, Math.min(status.commitIndex(), status.durableIndex()));
+        if (status.lastIndex() != before.lastIndex()) {
+            boolean isOfLeader = status.lastIndex() > before.lastIndex()
+                    && !status.leader().isNone()
+                    && !before.leader().isNone()
+                    && status.term() == before.term();
+            copy.lastTerm = isOfLeader ? status.term() : 0;
+        }
+    }
+
+    /** Only the catalog of the survivors can tell that a copy has missed a move or a delete. */
+    private void requireNotOutdated(GroupHistory group, Configuration forced) {
+        checker.require(
+                !group.isDeleted || group.deletedIndex > known.index(), group, "a deleted group is revived", group);
+        known.group(group.name)
+                .filter(entry -> entry.id().equals(group.id) && isSound(group))
+                .ifPresent(entry -> checker.require(
+                        forced.voters().stream()
+                                .anyMatch(node -> entry.members().has(node.value())
+                                        || group.committed.contains(node)
+                                        || isAhead(group, node, entry)),
+                        group,
+                        "a copy that has missed its move is revived",
+                        group + " at " + forced.voters()));
+    }
+
+    private static boolean isAhead(GroupHistory group, NodeId node, GroupEntry entry) {
+        return group.copyAt(node)
+                .filter(copy -> copy.lostConfigurationIndex >= entry.members().index())
+                .isPresent();
+    }
+
+    private void rewind(GroupHistory group) {
+        LogHistory log = group.log(group.firstLog());
+        long keptIndex = survivingMembers(group).stream()
+                .mapToLong(copy -> copy.committedIndex)
+                .max()
+                .orElse(0);
+        run.note(() -> group + " must keep its log up to " + keptIndex);
+        run.count(LifecycleSituation.GROUP_RECOVERED, true);
+        run.count(LifecycleSituation.RECOVERY_LOST_WRITES, keptIndex < log.acknowledgedIndex);
+        run.count(
+                LifecycleSituation.SURVIVOR_LACKED_WRITES,
+                survivingMembers(group).stream()
+                        .anyMatch(copy -> copy.committedIndex < Math.min(keptIndex, log.acknowledgedIndex)));
+        group.mayRewind = true;
+        group.isCutOff = false;
+        checker.data().rewind(group, keptIndex);
+        if (group.name.equals(Catalog.NAME)) {
+            checker.catalogs().rewind(keptIndex);
+        }
+    }
+}
