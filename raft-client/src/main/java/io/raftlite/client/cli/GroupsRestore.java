@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.cli.RestorePlan.Choice;
 import io.raftlite.client.cli.RestorePlan.Problem;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -33,6 +35,10 @@ import java.util.stream.Stream;
  */
 record GroupsRestore(CommandContext all, List<Groups.Group> existing, boolean isForced) {
     private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A group that starts from a backup is ready when a majority of its nodes has downloaded the state. */
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(1);
+
     private static final int DEFAULT_NODES = 3;
 
     /** Returns the plan with the problems that only the cluster shows. */
@@ -113,8 +119,15 @@ record GroupsRestore(CommandContext all, List<Groups.Group> existing, boolean is
 
     private void restore(String group, Choice choice, CommandContext context) throws IOException {
         BackupSet.Item item = choice.item();
-        if (!exists(group)) {
-            create(group, choice, context);
+        if (!exists(group) && create(group, choice, context)) {
+            long index = context.admin()
+                    .status()
+                    .leader()
+                    .map(NodeStatus::commitIndex)
+                    .orElse(0L);
+            OptionalLong keys = item.header().keys().map(OptionalLong::of).orElse(OptionalLong.empty());
+            RestoreCommand.print(context, new ClusterAdmin.Restored(index, keys), Optional.of(item));
+            return;
         }
         try {
             ClusterAdmin.Restored restored =
@@ -145,7 +158,8 @@ record GroupsRestore(CommandContext all, List<Groups.Group> existing, boolean is
         return choice.kind().isEmpty() && choice.item().header().keys().isPresent() ? "store" : choice.kind();
     }
 
-    private void create(String group, Choice choice, CommandContext context) {
+    /** Creates a group, and returns whether it has started from its backup. On nodes of release 1.2 it starts empty. */
+    private boolean create(String group, Choice choice, CommandContext context) throws IOException {
         String kind = kind(choice);
         List<String> nodes = chooseNodes(
                 group,
@@ -153,13 +167,27 @@ record GroupsRestore(CommandContext all, List<Groups.Group> existing, boolean is
                 catalog().orElseThrow().members().stream()
                         .map(Groups.Node::name)
                         .toList());
-        if (!all.admin().createGroup(group, kind, nodes, CREATE_TIMEOUT)) {
+        boolean hasBackup = true;
+        boolean hasLeader;
+        try {
+            hasLeader =
+                    all.admin().createGroup(group, kind, nodes, choice.item().file(), TRANSFER_TIMEOUT);
+        } catch (RaftClientException.Refused refused) {
+            if (!refused.code().equals("no-such-path") && !refused.code().equals("unsafe")) {
+                throw refused;
+            }
+            hasBackup = false;
+            hasLeader = all.admin().createGroup(group, kind, nodes, CREATE_TIMEOUT);
+        }
+        if (!hasLeader) {
             throw new RaftClientException.Unavailable(
                     "it was created on " + nodes + ", but has no leader",
                     "no-leader",
-                    "start these nodes, and restore again");
+                    "start these nodes, and restore again; if it gets no leader, first: raft-client groups delete "
+                            + group);
         }
         context.note("created on " + String.join(",", nodes));
+        return hasBackup;
     }
 
     /** Returns a restored group's nodes: its old ones, with substitutes for missing ones chosen by its name's hash. */
