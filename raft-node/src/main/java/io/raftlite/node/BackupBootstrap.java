@@ -164,7 +164,10 @@ final class BackupBootstrap {
                 .log()
                 .begin(
                         new SnapshotMeta(
-                                last, backup.timeMillis(), 0, directory.birth().initial()),
+                                last,
+                                backup.timeMillis(database.isPresent()),
+                                0,
+                                directory.birth().initial()),
                         state);
         DataDirectory.unmarkRestoring(config.data());
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * that was founded again keeps running, and refuses the old members. Thread-safe.
  */
 final class FoundingGuard {
-    /** The cause with which a node halts that has founded a second log. */
+    /** The cause with which a node halts that has founded a second log, or has begun one from a backup. */
     static final class SecondLogException extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 
@@ -102,9 +102,24 @@ final class FoundingGuard {
             if (hasFoundedAlone(status)) {
                 halt(member, address);
             } else if (isUnfounded(status)) {
+                requireNoBackup(member, address);
                 stopFounding(replica, "member " + member);
             }
         });
+    }
+
+    /** Halts a wiped member that has started from a backup again, because its stale reads would show that old state. */
+    private void requireNoBackup(NodeId member, URI address) {
+        if (config.tuning().restore().isEmpty()) {
+            return;
+        }
+        String port = Addresses.port(address.toString());
+        String reason =
+                "member " + member + " knows this node with another disk, so the backup in --restore is outdated."
+                        + " To make it a member again: raft-client -e " + port + " members remove " + birth.self()
+                        + "; then start it with --join " + port + " and an empty --data";
+        directory.ifPresent(data -> data.condemn(reason));
+        throw new SecondLogException(reason);
     }
 
     private void stopFounding(Replica replica, String caller) {

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +176,8 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
             delete(group);
             throw new IOException(
                     "the group " + group.name() + " was not created: "
-                            + failed.getCause().getMessage(),
+                            + Objects.requireNonNullElse(failed.getCause(), failed)
+                                    .getMessage(),
                     failed.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -4,7 +4,12 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
+import io.raftlite.node.backup.InitialBackup;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.CatalogCommand;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.store.OneNode;
@@ -18,8 +23,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -177,6 +188,74 @@ class StartFromBackupTest {
                     .isEqualTo(6);
             assertThatThrownBy(() -> first.create("g", "sum", Set.of(), bad, wait))
                     .hasMessageContaining("exists");
+        }
+    }
+
+    @Test
+    void a_member_that_is_wiped_later_does_not_serve_the_backup() throws Exception {
+        Path file = backup("five", Sum.number(5).array());
+        NodeConfig wiped =
+                founder("B").data(directory.resolve("empty")).restore(file).build();
+        try (RaftNode first = RaftNode.start(founder("A").restore(file).build(), new Sum())) {
+            try (RaftNode second = RaftNode.start(founder("B").restore(file).build(), new Sum())) {
+                add(second, 1);
+                add(first, 1);
+            }
+
+            try (RaftNode second = RaftNode.start(wiped, new Sum())) {
+                assertThatThrownBy(() -> second.stopped().get(1, MINUTES)).hasMessageContaining("is outdated");
+            }
+            assertThatThrownBy(() -> RaftNode.start(wiped, new Sum())).hasMessageContaining("is outdated");
+        }
+    }
+
+    @Test
+    void founders_without_the_backup_found_no_empty_cluster() throws Exception {
+        Map<String, URI> members = Map.of("A", a, "B", b, "C", URI.create("http://localhost:" + OneNode.freePort()));
+        Function<String, NodeConfig.Builder> config = id -> NodeConfig.builder("sum", id, members)
+                .data(directory.resolve(id))
+                .electionTimeout(Duration.ofMillis(200))
+                .retryTimeout(Duration.ofSeconds(2));
+        Path file = backup("five", Sum.number(5).array());
+
+        try (RaftNode first = RaftNode.start(config.apply("A").restore(file).build(), new Sum());
+                RaftNode second = RaftNode.start(config.apply("B").build(), new Sum());
+                RaftNode third = RaftNode.start(config.apply("C").build(), new Sum())) {
+            assertThatThrownBy(() -> add(second, 1)).hasCauseInstanceOf(RaftException.NotLeader.class);
+            assertThat(List.of(first, second, third))
+                    .noneMatch(node -> node.status().isLeader());
+        }
+    }
+
+    @Test
+    void a_group_whose_reading_node_has_failed_is_not_founded_and_can_be_created_again() throws Exception {
+        Path file = backup("five", Sum.number(5).array());
+        Duration wait = Duration.ofMinutes(1);
+        CountDownLatch emptyCopies = new CountDownLatch(2);
+        Function<String, RaftGroups.Builder> node =
+                id -> RaftGroups.builder(founder(id).build())
+                        .kind("sum", name -> new Sum())
+                        .onStart((name, group) -> emptyCopies.countDown());
+        try (RaftGroups first = node.apply("A").start();
+                RaftGroups second = node.apply("B").start()) {
+            // The catalog lists the group, but no node has its backup.
+            String mark = InitialBackup.read(file).fingerprint().substring(0, 16);
+            TreeMap<String, String> founders = new TreeMap<>(Map.of("A", a.toString(), "B", b.toString()));
+            TreeSet<String> ids = new TreeSet<>(founders.keySet());
+            GroupEntry.Membership members = new GroupEntry.Membership(mark, 0, -1, founders, ids, ids);
+            GroupEntry group =
+                    new GroupEntry("g", mark, "sum", founders, GroupEntry.FROM_BACKUP, members, Optional.empty());
+            first.catalog()
+                    .orElseThrow()
+                    .submit(new Catalog(() -> {}), new CatalogCommand.Create(group))
+                    .get(1, MINUTES);
+            assertThat(emptyCopies.await(1, MINUTES)).isTrue();
+            assertThat(first.create("g", "sum", Set.of(), Duration.ofSeconds(2)).get())
+                    .isFalse();
+
+            assertThat(second.create("g", "sum", Set.of(), file, wait)).isTrue();
+
+            assertThat(add(second.find("g").orElseThrow(), 1)).isEqualTo(6);
         }
     }
 

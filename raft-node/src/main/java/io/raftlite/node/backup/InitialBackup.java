@@ -24,6 +24,8 @@ import java.util.Optional;
  */
 public record InitialBackup(Path file, Backup.Header header, String fingerprint) {
 
+    private static final long COPY_MARGIN_MILLIS = 60_000;
+
     /** @throws IOException saying why, if the file is not a whole backup */
     public static InitialBackup read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
@@ -46,9 +48,12 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
         return header.resumeIndex();
     }
 
-    /** Returns the log time at which the log begins. */
-    public long timeMillis() {
-        return header.logTimeMillis();
+    /**
+     * Returns the log time at which the log begins. A database is copied after the header is made, so it may have later commands.
+     * The margin for their time is fixed, because all founders must compute the same.
+     */
+    public long timeMillis(boolean isDatabase) {
+        return header.logTimeMillis() + (isDatabase ? COPY_MARGIN_MILLIS : 0);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftlite.node.state;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.DurableSum;
 import io.raftlite.replica.DurableState;
@@ -12,6 +13,8 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -105,6 +108,29 @@ class NodeDatabaseTest {
         stopDuring(database, () -> add(database.state(), 1));
 
         assertThat(open(new DurableSum(true)).state().commitIndex()).isZero();
+    }
+
+    @Test
+    void a_database_is_synced_before_a_backup_closes_it() throws Exception {
+        List<String> calls = new ArrayList<>();
+        DurableState state = open(new DurableSum(true) {
+                    @Override
+                    public void sync() {
+                        calls.add("sync");
+                    }
+
+                    @Override
+                    public void close() {
+                        calls.add("close");
+                    }
+                })
+                .state();
+        add(state, 1);
+
+        assertThatThrownBy(() -> state.replace(2, InputStream.nullInputStream()))
+                .isInstanceOf(IOException.class);
+
+        assertThat(calls).startsWith("sync", "close");
     }
 
     @Test
