@@ -8,6 +8,7 @@ import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.ClusterId;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.RestoreMark;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class BackupBootstrap {
             throws NodeException, IOException {
         Path data = config.data();
         Optional<Path> file = file(config);
-        boolean isMarked = DataDirectory.isRestoring(data);
+        boolean isMarked = RestoreMark.exists(data);
         if (file.isEmpty() && !isMarked) {
             return birth;
         }
@@ -51,7 +52,7 @@ final class BackupBootstrap {
             if (Files.exists(data.resolve(StateDirectory.NAME))) {
                 throw new NodeException("--restore: " + data + " has a database; give --data an empty directory");
             }
-            DataDirectory.markRestoring(data);
+            RestoreMark.write(data);
         }
         Birth restored = new Birth(
                 config.clusterName(), clusterId(config, backup), config.self(), config.initialConfiguration());
@@ -69,12 +70,12 @@ final class BackupBootstrap {
             StateMachine machine,
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
-        if (DataDirectory.isRestoring(config.data())) {
+        if (RestoreMark.exists(config.data())) {
             var unused = isComplete(host, config, given.birth(), true);
-            DataDirectory.unmarkRestoring(config.data());
+            RestoreMark.delete(config.data());
         }
         if (given.backup().isPresent()) {
-            DataDirectory.markRestoring(config.data());
+            RestoreMark.write(config.data());
             try (DataDirectory directory = host.open(config, given.birth())) {
                 begin(config, directory, given.backup().get(), machine, database);
             }
@@ -91,9 +92,9 @@ final class BackupBootstrap {
             throws NodeException, IOException {
         Path data = config.data();
         try (DataDirectory directory = host.open(config, birth)) {
-            if (isMarked && directory.isUnused()) {
+            if (isMarked && RestoreMark.isUnused(directory)) {
                 StateDirectory.discard(data.resolve(StateDirectory.NAME));
-                directory.reset();
+                RestoreMark.reset(data);
                 return false;
             }
             if (directory.log().recovered().lastIndex() == 0) {
@@ -101,7 +102,7 @@ final class BackupBootstrap {
                         + " give --data an empty directory");
             }
             if (isMarked) {
-                DataDirectory.unmarkRestoring(data);
+                RestoreMark.delete(data);
             } else if (birth.cluster().equals(config.clusterId())) {
                 logger.warn(
                         "{} [STATE] restores nothing: {} has data that began without a backup", config.name(), data);
@@ -128,7 +129,7 @@ final class BackupBootstrap {
     /** Verifies the backup with which a new directory would start, if any, and returns the id of that cluster. */
     static Optional<String> check(NodeConfig config) throws NodeException, IOException {
         Optional<Path> file = file(config);
-        boolean isNew = DataDirectory.birth(config.data()).isEmpty() || DataDirectory.isRestoring(config.data());
+        boolean isNew = DataDirectory.birth(config.data()).isEmpty() || RestoreMark.exists(config.data());
         return file.isPresent() && isNew ? Optional.of(clusterId(config, read(file.get()))) : Optional.empty();
     }
 
@@ -139,7 +140,7 @@ final class BackupBootstrap {
             StateMachine machine,
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
-        if (!directory.isUnused()) {
+        if (!RestoreMark.isUnused(directory)) {
             throw new NodeException("another process has used " + config.data() + " meanwhile; start again");
         }
         long index = Math.max(backup.baseIndex(), config.tuning().firstIndex() - 1);
@@ -169,6 +170,6 @@ final class BackupBootstrap {
                                 0,
                                 directory.birth().initial()),
                         state);
-        DataDirectory.unmarkRestoring(config.data());
+        RestoreMark.delete(config.data());
     }
 }

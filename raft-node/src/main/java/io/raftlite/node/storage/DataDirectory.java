@@ -1,7 +1,6 @@
 package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
-import io.raftlite.HardState;
 import io.raftlite.Member;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,7 +37,6 @@ public final class DataDirectory implements AutoCloseable {
     private static final String DELETED = "deleted";
     private static final String WRONG = "wrong-data";
     private static final String WIPED = "wiped";
-    private static final String RESTORING = "restoring";
     private static final String TEMPORARY = ".tmp";
     private static final Pattern LEFTOVER =
             Pattern.compile("(" + UPLOAD + "|" + PROBE + "|" + DELETED + ")\\d{1,20}\\" + TEMPORARY);
@@ -220,45 +218,11 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(directory.resolve(WIPED));
     }
 
-    /** Creates a directory whose log will begin with a backup. The mark precedes the identity, and stays until the log has begun. */
-    public static void markRestoring(Path directory) throws IOException {
-        GroupsDirectory.requireNoGroups(directory);
-        createDirectories(directory);
-        mark(new FileDisk(directory), RESTORING, "the start from a backup is not complete");
-    }
-
-    /** Returns whether a directory has the mark of {@link #markRestoring}. */
-    public static boolean isRestoring(Path directory) {
-        return Files.exists(directory.resolve(RESTORING));
-    }
-
-    /** Durably removes the mark of {@link #markRestoring}. */
-    public static void unmarkRestoring(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(RESTORING));
-        sync(directory);
-    }
-
-    /** Returns whether the log had neither an entry nor a term when it was opened, so its node has promised nothing. */
-    public boolean isUnused() {
-        return log.recovered().lastIndex() == 0 && log.recovered().hardState().equals(HardState.INITIAL);
-    }
-
-    /** Deletes the snapshots and then the identity of an unused directory, so that the next open creates it again. */
-    public void reset() throws IOException {
-        Disk disk = new FileDisk(directory, diskFailure::complete);
-        for (EntryId last : SnapshotFiles.lastEntryIds(disk)) {
-            disk.delete(SnapshotFormat.fileName(last));
-        }
-        disk.fsyncDirectory();
-        disk.delete(IdentityFile.NAME);
-        disk.fsyncDirectory();
-    }
-
     private void mark(String name, String reason) throws IOException {
         mark(new FileDisk(directory, diskFailure::complete), name, reason);
     }
 
-    private static void mark(Disk disk, String name, String reason) throws IOException {
+    static void mark(Disk disk, String name, String reason) throws IOException {
         try (Disk.File file = disk.create(name)) {
             file.write(0, StandardCharsets.UTF_8.encode(reason + "\n"));
             file.fsync();
@@ -314,7 +278,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void createDirectories(Path directory) throws IOException {
+    static void createDirectories(Path directory) throws IOException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new StorageException("it is not a directory; correct --data");
         }
