@@ -70,15 +70,11 @@ public abstract sealed class RaftException extends RuntimeException {
              * The request was applied, and its result is no longer stored: the client has seen it, or it was very
              * large.
              */
-            ALREADY_SEEN,
-            /**
-             * The request repeats a command from before a restore, so its first result may no longer hold. It was not applied
-             * again. Read the state to see whether the backup had its effect, and if not, send it as a new command.
-             */
-            RESTORED
+            ALREADY_SEEN
         }
 
         private final Reason reason;
+        private final boolean isBeforeRestore;
 
         /** Rejects an invalid request. */
         public Rejected(String message) {
@@ -86,8 +82,26 @@ public abstract sealed class RaftException extends RuntimeException {
         }
 
         public Rejected(Reason reason, String message) {
+            this(reason, message, false);
+        }
+
+        private Rejected(Reason reason, String message, boolean isBeforeRestore) {
             super(message);
             this.reason = reason;
+            this.isBeforeRestore = isBeforeRestore;
+        }
+
+        /** Returns a {@link Reason#CONFLICT} for which {@link #isBeforeRestore} holds. Programs switch over the reasons, so it is no new one. */
+        public static Rejected beforeRestore(String message) {
+            return new Rejected(Reason.CONFLICT, message, true);
+        }
+
+        /**
+         * Returns whether the request repeats a command from before a restore, which may have undone it. It was not applied
+         * again. Read the state to see whether the backup had its effect, and if not, send it as a new command.
+         */
+        public boolean isBeforeRestore() {
+            return isBeforeRestore;
         }
 
         /** Returns the reason. */

@@ -38,8 +38,7 @@ record LastRestore(long index, long timeMillis) {
     }
 
     private Rejected refusal() {
-        return new Rejected(
-                Rejected.Reason.RESTORED,
+        return Rejected.beforeRestore(
                 "this command was applied before, but the restore at index " + index
                         + " may have undone it; it was not applied" + " again");
     }

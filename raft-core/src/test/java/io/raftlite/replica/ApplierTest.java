@@ -107,7 +107,7 @@ class ApplierTest {
     }
 
     private static void isRestored(Throwable refusal) {
-        assertThat(((RaftException.Rejected) refusal).reason()).isEqualTo(RaftException.Rejected.Reason.RESTORED);
+        assertThat(((RaftException.Rejected) refusal).isBeforeRestore()).isTrue();
     }
 
     @Test

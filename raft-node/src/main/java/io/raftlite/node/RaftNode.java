@@ -395,7 +395,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      * applied at most once, because it is retried only while it is certain that nothing happened.
      *
      * <p>{@link RaftException.Rejected} with the reason {@code ALREADY_SEEN} means that it was applied before, and that
-     * its result is no longer stored. {@code RESTORED} means that it was applied before a restore, which may have undone it.
+     * its result is no longer stored. {@link RaftException.Rejected#isBeforeRestore} means that it was applied before a restore, which may have undone it.
      */
     public CompletableFuture<Applied> submit(ByteBuffer command, Origin origin) {
         return calls.submit(requireNonNull(command, "command"), requireNonNull(origin, "origin"));

@@ -186,7 +186,7 @@ class DurableMachineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_backup_replaces_the_state_and_leaves_the_remembered_results(boolean hasFiles) throws Exception {
+    void a_backup_replaces_the_state_and_an_undone_command_is_refused(boolean hasFiles) throws Exception {
         Path backup = directory.resolve("backup");
         try (RaftNode node = start(new DurableSum(hasFiles))) {
             add(node, 1);
@@ -198,7 +198,7 @@ class DurableMachineTest {
             assertThat(add(node, 100)).isEqualTo(101);
         }
         try (RaftNode node = start(new DurableSum(hasFiles))) {
-            assertThat(value(node.submit(Sum.number(10), KEY))).isEqualTo(11);
+            assertThatThrownBy(() -> value(node.submit(Sum.number(10), KEY))).hasMessageContaining("may have undone it");
             assertThat(sum(node)).isEqualTo(101);
         }
         assertThat(stateOf("A")).containsExactly("database");

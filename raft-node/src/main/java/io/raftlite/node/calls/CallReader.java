@@ -65,8 +65,8 @@ public final class CallReader {
     static final int OUTCOME_UNKNOWN = 5;
     static final int NODE_STOPPED = 6;
 
-    /** Precedes a reason that nodes before release 1.3 do not know: they would fail on it, and with it on the whole response. */
-    static final String NEW_REASON = Rejected.Reason.CONFLICT + " =";
+    /** Precedes the message of a rejection that {@link Rejected#isBeforeRestore}. Nodes before release 1.3 show it as text. */
+    static final String BEFORE_RESTORE = "[restored] ";
 
     static final int ADD_VOTER = 0;
     static final int ADD_LEARNER = 1;
@@ -202,14 +202,15 @@ public final class CallReader {
     }
 
     private static Rejected rejected(String text) {
-        if (text.startsWith(NEW_REASON)) {
-            return rejected(text.substring(NEW_REASON.length()));
-        }
         int space = text.indexOf(' ');
         if (space < 0) {
             throw new IllegalArgumentException("it has no reason");
         }
-        return new Rejected(Rejected.Reason.valueOf(text.substring(0, space)), text.substring(space + 1));
+        Rejected.Reason reason = Rejected.Reason.valueOf(text.substring(0, space));
+        String message = text.substring(space + 1);
+        return reason == Rejected.Reason.CONFLICT && message.startsWith(BEFORE_RESTORE)
+                ? Rejected.beforeRestore(message.substring(BEFORE_RESTORE.length()))
+                : new Rejected(reason, message);
     }
 
     private static String text(ByteBuffer frame) {

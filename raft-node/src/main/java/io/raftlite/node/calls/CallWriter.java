@@ -113,9 +113,8 @@ public final class CallWriter {
         } else if (failure instanceof RaftException.Overloaded) {
             out.writeByte(CallReader.OVERLOADED).writeUtf8(message);
         } else if (failure instanceof RaftException.Rejected rejected) {
-            boolean isNew = rejected.reason() == RaftException.Rejected.Reason.RESTORED;
-            out.writeByte(CallReader.REJECTED)
-                    .writeUtf8((isNew ? CallReader.NEW_REASON : "") + rejected.reason() + " " + message);
+            String mark = rejected.isBeforeRestore() ? CallReader.BEFORE_RESTORE : "";
+            out.writeByte(CallReader.REJECTED).writeUtf8(rejected.reason() + " " + mark + message);
         } else if (failure instanceof RaftException.NodeStopped) {
             out.writeByte(CallReader.NODE_STOPPED).writeUtf8(message);
         } else {

@@ -139,7 +139,7 @@ final class PendingCall {
     }
 
     private Optional<RaftException> rejected(Rejected reason) {
-        if (reason.reason() == Rejected.Reason.ALREADY_SEEN || reason.reason() == Rejected.Reason.RESTORED) {
+        if (reason.reason() == Rejected.Reason.ALREADY_SEEN || reason.isBeforeRestore()) {
             // These are the only rejections of a command that was applied. An application that leaves the numbers to
             // its
             // node does not know them, and takes a rejection for the promise that nothing happened.

@@ -246,7 +246,7 @@ public enum Problem {
                     : overloaded == OutOfResourceErrors.DISK ? DISK_FULL : OVERLOADED;
         }
         if (error instanceof RaftException.Rejected rejected) {
-            return of(rejected.reason());
+            return rejected.isBeforeRestore() ? RESTORED : of(rejected.reason());
         }
         return error instanceof RaftException.NodeStopped ? NODE_STOPPED : OUTCOME_UNKNOWN;
     }
@@ -260,7 +260,6 @@ public enum Problem {
             case UNSAFE -> UNSAFE;
             case SESSION_EXPIRED -> SESSION_EXPIRED;
             case ALREADY_SEEN -> ALREADY_SEEN;
-            case RESTORED -> RESTORED;
         };
     }
 }
