@@ -4,6 +4,8 @@
 #   for pod in $(kubectl get pods -l app=raft-lite -o name); do
 #       kubectl exec "$pod" -- raft-client health --all --wait 10m && kubectl delete "$pod" || break
 #   done
+# If a majority of the volumes is lost, see "Recover from a lost majority" in the manual:
+#   kubectl exec raft-lite-1 -- raft-client recover --lost raft-lite-0,raft-lite-2
 # With groups, remove a pod before you scale it away: raft-client members remove raft-lite-4
 apiVersion: v1
 kind: Service

@@ -29,11 +29,11 @@ final class Diagnosis {
      * What an examination of all groups adds to the diagnosis of one. It names the faults of whole nodes itself, once.
      *
      * @param explained the nodes that it has named as dead, as without their data, or as the host of a leftover
-     * @param recovery how to continue without a majority
+     * @param lost the ids of the nodes that are dead or without their data
      * @param growth how to get one more voter
      * @param isMoving whether a move of the group is in progress, which has a learner
      */
-    record GroupContext(String group, Set<URI> explained, String recovery, Advice growth, boolean isMoving) {}
+    record GroupContext(String group, Set<URI> explained, List<String> lost, Advice growth, boolean isMoving) {}
 
     private final ClusterStatus status;
     private final Optional<GroupContext> groupContext;
@@ -193,7 +193,8 @@ final class Diagnosis {
                     startAdvice(down));
             remark(
                     "the others can continue without " + names(down) + ", but lose what only these have",
-                    "only if their disks are lost: stop all other nodes, and " + recovery(voters, down));
+                    "only if their disks are lost: ",
+                    recovery(down));
         } else if (leader.isEmpty() && responding - full.size() < quorum) {
             problem(
                     "there is no leader, because the disk is full at " + names(full),
@@ -202,11 +203,8 @@ final class Diagnosis {
             problem(
                     "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
                     down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
-                    "; if that is impossible: stop all nodes, and "
-                            + recovery(
-                                    voters,
-                                    Stream.concat(down.stream(), refused.stream())
-                                            .toList()));
+                    "; if that is impossible: ",
+                    recovery(Stream.concat(down.stream(), refused.stream()).toList()));
         } else if (leader.isEmpty() && moved().size() > 1) {
             problem(
                     "there is no leader, because several members have other addresses now, and do not find each other",
@@ -234,15 +232,16 @@ final class Diagnosis {
         }
     }
 
-    private String recovery(List<NodeStatus> voters, List<NodeStatus> lost) {
-        if (groupContext.isPresent()) {
-            return groupContext.get().recovery;
-        }
-        return change.group().isEmpty()
-                ? "on each of " + (lost.stream().anyMatch(NodeStatus::reachable) ? "the others" : "them")
-                        + " run raft-node recover --data DIR --members " + ids(voters, lost)
-                        + ", which first shows what will be lost"
-                : "run raft-node recover on each; before that, raft-client doctor without --group prints the commands";
+    /** A recovery needs every member that is not called lost, so the learners that are down count too. */
+    private Advice recovery(List<NodeStatus> voters) {
+        Stream<NodeStatus> learners =
+                status.nodes().stream().filter(node -> !node.voter() && !node.reachable() && !node.isVouchedFor());
+        Stream<String> ids = Stream.concat(voters.stream(), learners).map(NodeStatus::id);
+        return MemberAdvice.recover(Stream.concat(ids, groupContext.stream().flatMap(all -> all.lost.stream()))
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .sorted()
+                .toList());
     }
 
     private static String startAdvice(List<NodeStatus> down) {
@@ -271,14 +270,6 @@ final class Diagnosis {
     static String name(NodeStatus node) {
         String url = node.url().toString();
         return node.name().equals(url) ? url : node.name() + " (" + url + ")";
-    }
-
-    private static String ids(List<NodeStatus> voters, List<NodeStatus> down) {
-        String ids = voters.stream()
-                .filter(voter -> !down.contains(voter))
-                .map(NodeStatus::id)
-                .collect(Collectors.joining(","));
-        return ids.isEmpty() ? "ID,…" : ids;
     }
 
     private void examineNode(NodeStatus node) {

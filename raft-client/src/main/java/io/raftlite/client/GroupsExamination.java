@@ -203,15 +203,13 @@ final class GroupsExamination {
                 new Advice(", with the client of each", ""));
     }
 
-    private String recovery() {
-        String ids = survivors().stream().map(StatusReport::id).collect(Collectors.joining(","));
-        return survivors().stream()
-                        .map(node -> "at " + node.name() + " run raft-node recover --data "
-                                + (node.directory().isEmpty() ? "DIR" : DisplayText.shellQuoted(node.directory()))
-                                + " --members "
-                                + DisplayText.shellQuoted(ids))
-                        .collect(Collectors.joining("; "))
-                + ", which first shows what will be lost";
+    private List<String> lostIds() {
+        return lost.stream()
+                .flatMap(url -> find(replicas.getOrDefault(url, List.of()), node -> !node.id()
+                                .isEmpty())
+                        .stream())
+                .map(NodeStatus::id)
+                .toList();
     }
 
     private Advice growth(Group group) {
@@ -229,12 +227,12 @@ final class GroupsExamination {
     private void examineGroups() {
         record Fault(boolean isProblem, String what) {}
         Map<Fault, Map<String, Advice>> faults = new LinkedHashMap<>();
-        String recovery = recovery();
+        List<String> lostIds = lostIds();
         surveys.forEach((group, survey) -> {
             Diagnosis.GroupContext many = new Diagnosis.GroupContext(
                     group.name(),
                     explained(group.name()),
-                    recovery,
+                    lostIds,
                     growth(group),
                     group.move().isPresent());
             for (Finding finding : Diagnosis.of(survey.status(), survey.aggregator(), many)) {

@@ -2,6 +2,8 @@ package io.raftlite.client;
 
 import io.raftlite.client.text.DisplayText;
 import java.net.URI;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Builds the advice that changes members.
@@ -16,6 +18,16 @@ record MemberAdvice(String group) {
         return "raft-node " + flags + "--id NEW-ID "
                 + (isHere ? "--port PORT" : "--advertise " + member.getScheme() + "://HOST:PORT --port PORT")
                 + " --join " + DisplayText.shellQuoted(member.toString());
+    }
+
+    /** Returns how to continue without some nodes. It concerns all groups. */
+    static Advice recover(List<String> lost) {
+        String quoted = lost.stream().map(id -> '"' + id + '"').collect(Collectors.joining(", "));
+        return Advice.of(
+                new Advice(
+                        "ClusterAdmin.planRecovery(List.of(" + quoted + "))",
+                        "raft-client recover --lost " + DisplayText.shellQuoted(String.join(",", lost))),
+                ", which first shows what will be lost");
     }
 
     Advice list() {

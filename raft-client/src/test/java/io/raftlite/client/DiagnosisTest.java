@@ -144,7 +144,7 @@ class DiagnosisTest {
     void lost_quorum_leads_to_recovery() {
         assertThat(findings(node("A", "follower", ABC, ""), silent("B"), silent("C")))
                 .contains("the quorum is lost: 1 of 3 voters respond, 2 are needed")
-                .contains("raft-node recover --data DIR --members A,");
+                .contains("ClusterAdmin.planRecovery(List.of(\"B\", \"C\"))");
         assertThat(findings(node("A", "leader", ABC, ""), silent("B"), silent("C")))
                 .contains("A leads without a quorum: 1 of 3 voters respond, 2 are needed");
         assertThat(findings(silent("A"))).contains("no node responds");
@@ -202,7 +202,7 @@ class DiagnosisTest {
         assertThat(findings(node("A", "candidate", refused, ""), silent("B"), node("C", "candidate", ABC, "")))
                 .startsWith("there is no leader, because C (http://C:1) cannot vote: the data there is lost or old")
                 .contains("start B (http://B:1); if that is impossible")
-                .contains("raft-node recover --data DIR --members A,");
+                .contains("ClusterAdmin.planRecovery(List.of(\"B\", \"C\"))");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.raftlite.node;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
+import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.Member;
@@ -291,7 +292,14 @@ final class NodeBootstrap {
     /** Returns whether the only survivor of a recovery has a database with commands that no leader will ever send to its log. */
     private static boolean isDatabaseAhead(DataDirectory directory, NodeDatabase database) {
         RecoveredState log = directory.log().recovered();
-        return DirectoryRecovery.isPending(directory, DirectoryRecovery.last(log))
+        // A database also runs ahead when the log jumps. The no-op that announces that has a payload, and the log
+        // follows by itself.
+        boolean isJumping = log.tail().stream()
+                .skip(Math.max(0, log.tail().size() - 1))
+                .anyMatch(last ->
+                        last.type() == Entry.Type.NO_OP && last.payload().hasRemaining());
+        return DirectoryRecovery.isPending(directory)
+                && !isJumping
                 && latest(log).members().size() == 1
                 && database.state().commitIndex() > log.lastIndex();
     }

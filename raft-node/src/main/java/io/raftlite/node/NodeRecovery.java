@@ -2,7 +2,6 @@ package io.raftlite.node;
 
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
-import io.raftlite.EntryId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
@@ -126,9 +125,7 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         }
         Optional<String> joined =
                 order.filter(own -> own.makesJoin(birth, staged.lost())).map(GroupOrder::cluster);
-        if (joined.isEmpty()
-                && birth.initial().members().size() > 1
-                && !DirectoryRecovery.isPending(data, EntryId.ZERO)) {
+        if (joined.isEmpty() && birth.initial().members().size() > 1 && !DirectoryRecovery.isPending(data)) {
             joined = Optional.ofNullable(recoveredByPeers.get().get(birth.clusterName()));
         }
         if (joined.isEmpty() || (log.lastIndex() > 0 && joined.get().equals(birth.cluster()))) {
@@ -174,9 +171,7 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
     /** Returns whether a group must start without elections: it is retired, or was recovered without the other survivors. */
     boolean holdsElections(NodeConfig group, DataDirectory data) {
         StagedPlan staged = plan;
-        boolean isUnconfirmed = !staged.unseen().isEmpty()
-                && DirectoryRecovery.isPending(
-                        data, DirectoryRecovery.last(data.log().recovered()));
+        boolean isUnconfirmed = !staged.unseen().isEmpty() && DirectoryRecovery.isPending(data);
         String cluster = data.birth().cluster();
         return staged.order(Addresses.groupAt(group.advertise()))
                 .filter(order -> order.retired().contains(cluster)

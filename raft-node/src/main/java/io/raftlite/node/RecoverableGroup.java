@@ -63,9 +63,9 @@ record RecoverableGroup(
                         state,
                         databaseIndex,
                         directory
-                                .filter(data -> DirectoryRecovery.isPending(data, state.last()))
-                                .isPresent(),
-                        config.tuning().priority() > 0));
+                                .filter(data ->
+                                        DirectoryRecovery.isPending(data, state.last(), state.configurationIndex()))
+                                .isPresent()));
     }
 
     private static Copy.Log log(Replica replica) {

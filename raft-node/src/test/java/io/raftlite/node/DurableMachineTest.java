@@ -4,9 +4,14 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.state.StateDirectory;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -19,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -155,6 +161,48 @@ class DurableMachineTest {
 
             assertThat(sum(a)).isEqualTo(1);
             assertThat(leader.copies).hasValue(2);
+        }
+    }
+
+    @Test
+    void a_sole_survivor_keeps_a_database_that_is_ahead_of_its_log() throws Exception {
+        NodeConfig standby = joining();
+        try (RaftNode a = start(new DurableSum(true))) {
+            add(a, 1);
+            a.change(ConfigurationChange.of(new ConfigurationChange.Add(
+                            NodeId.of("B"), standby.advertise().toString(), false)))
+                    .get(1, MINUTES);
+            a.takeSnapshot().get(1, MINUTES);
+        }
+        try (RaftNode a = start(new DurableSum(true))) {
+            add(a, 10);
+            try (RaftNode b = RaftNode.start(standby, new DurableSum(true))) {
+                b.ready().get(1, MINUTES);
+            }
+        }
+        dropEntriesAfterSnapshot(standby.data());
+        try (OfflineData data = OfflineData.open(standby.data())) {
+            data.carryOut(data.plan(List.of(NodeId.of("B")), "now"));
+        }
+
+        for (long expected : List.of(111L, 211L)) {
+            try (RaftNode b = RaftNode.start(standby, new DurableSum(true))) {
+                b.ready().get(1, MINUTES);
+                assertThat(add(b, 100)).isEqualTo(expected);
+            }
+        }
+    }
+
+    /** Leaves a directory as if its leader had been lost directly after the transfer of the database. */
+    private static void dropEntriesAfterSnapshot(Path data) throws IOException {
+        try (DataDirectory opened =
+                DataDirectory.open(data, DataDirectory.birth(data).orElseThrow(), "B", 1)) {
+            SnapshotMeta base = opened.log().recovered().base();
+            assertThat(base.index()).isPositive();
+            try (InputStream in = opened.log().snapshots().peek(base.last())) {
+                byte[] content = in.readAllBytes();
+                opened.log().begin(base, out -> out.write(content));
+            }
         }
     }
 

@@ -75,10 +75,8 @@ class DoctorAdviceTest {
             String words = command.substring(command.indexOf(' ') + 1);
             if (command.startsWith("raft-client")) {
                 run(fill(words));
-            } else if (words.contains("--join")) {
-                join(words);
             } else {
-                recover(words);
+                join(words);
             }
         }
     }
@@ -97,15 +95,6 @@ class DoctorAdviceTest {
         List<String> command = new ArrayList<>(RealCluster.nodeCommand());
         command.addAll(List.of(fill(words).split(" ")));
         joined.add(RunningProcess.start(directory, command));
-    }
-
-    private void recover(String words) throws InterruptedException {
-        cluster.process("A").terminate();
-        for (String attempt : List.of(words, words + " --yes")) {
-            RunningProcess tool = cluster.tool(attempt.split(" "));
-            assertThat(tool.exitCode()).as(tool.text()).isZero();
-        }
-        cluster.start("A");
     }
 
     private void assertHealthy() throws InterruptedException {
@@ -134,6 +123,8 @@ class DoctorAdviceTest {
         cluster.process("C").kill();
 
         followAdvice(doctor("in orders, _catalog: the quorum is lost", 3));
+        cluster.process("A").terminate();
+        cluster.start("A");
         followAdvice(doctor("in orders, _catalog: one member is left", 1));
         // The catalog has the new node, which the group does not have yet. The advice adds it, and starts a third node.
         followAdvice(doctor("in _catalog: 2 voters", 2));

@@ -91,7 +91,7 @@ class DoctorTest {
             await(cluster, client, "the quorum is lost: 1 of 3 voters respond", "start ", leader + " (http");
             assertThat(client.admin().examine().findings())
                     .extracting(Finding::adviceForShell)
-                    .anyMatch(advice -> advice.contains("raft-node recover --data DIR --members " + two));
+                    .anyMatch(advice -> advice.contains("raft-client recover --lost ") && !advice.contains(two));
 
             assertThat(cluster.client("usage").text())
                     .contains("there is no leader: the locks are those that " + two + " knows");

@@ -29,7 +29,10 @@ class WipedMajorityTest {
             assertThat(cluster.submit("A", "SET new=1").statusCode()).isEqualTo(503);
             assertThat(loss.number("A", "lastLogIndex")).isZero();
             assertThat(cluster.client("doctor").text())
-                    .contains("the data there is lost", "raft-node recover --data DIR --members " + cluster.url("C"));
+                    .contains(
+                            "the data there is lost",
+                            "raft-client recover --lost ",
+                            cluster.url("A").toString());
         }
     }
 
@@ -46,7 +49,7 @@ class WipedMajorityTest {
             assertThat(cluster.client("status").text()).containsPattern("(?m)^C .* refused ");
             for (String command : List.of("status", "doctor")) {
                 assertThat(cluster.client(command).text().replaceAll("\\s+", " "))
-                        .contains("have different logs", "raft-node recover");
+                        .contains("have different logs", "raft-client recover");
             }
 
             cluster.process("C").kill();

@@ -111,8 +111,8 @@ final class BootstrapGuard implements Consumer<Message> {
             isWarned = true;
             logger.warn(
                     "{} [MEMBER] has an empty log, and does not found a new cluster, because {} has committed data; if a"
-                            + " majority has lost its data, stop the empty nodes first, or they found one as soon as the"
-                            + " others stop; then run 'raft-node recover' on the members that have the data; to give it"
+                            + " majority has lost its data, run 'raft-client recover --lost ID,…' with the empty nodes, and"
+                            + " keep the others running until then; to give the data"
                             + " up, start these on empty directories too; if they began with --restore, give this node the same",
                     self,
                     withData);

@@ -112,8 +112,8 @@ record Refusal(int status, String code, String title, String detail, String hint
                 Quote.of(sender.value()) + " and " + Quote.of(self.value())
                         + " have different logs: a majority lost or deleted its data, and founded the cluster again; the"
                         + " old data is untouched",
-                "to go back to it, stop all nodes, run 'raft-node recover --data DIR --members ID,…' on those that have"
-                        + " it, and let the others --join with an empty --data; to give it up, stop the nodes that have it,"
+                "to go back to it, stop the nodes of the new log, run 'raft-client recover --lost ID,…' with their"
+                        + " ids, and start them with an empty --data; to give it up, stop the nodes that have it,"
                         + " move their data away, and start them again");
     }
 

@@ -91,7 +91,7 @@ class OtherLogTest {
 
         Await.until("A is refused", () -> !refusal(a, c).isEmpty());
         assertThat(refusal(a, c))
-                .contains("have different logs", "raft-node recover")
+                .contains("have different logs", "raft-client recover")
                 .endsWith("start them again")
                 .isEqualTo(refusal(c, a));
         assertThat(c.received).isEmpty();

@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
                         + " Exit code 1 if a group does not continue.")
 final class RecoverCommand extends Subcommand {
 
+    private static final int DEFAULT_NODES = 3;
+
     @Option(
             names = "--lost",
             required = true,
@@ -92,14 +94,17 @@ final class RecoverCommand extends Subcommand {
                     "  raft-client --group " + name + " restore FILE");
         }
         List<String> nodes = plan.survivors().stream()
-                .limit(Math.max(1, group.removed().size()))
+                .limit(
+                        group.removed().isEmpty()
+                                ? DEFAULT_NODES
+                                : group.removed().size())
                 .toList();
         return List.of(
-                "To bring " + name + " back from a backup, after the restart:",
+                "To bring " + name
+                        + " back from a backup, after the restart (raft-client backup --verify DIR names the FILE):",
                 "  raft-client groups delete " + name + " --yes",
                 "  raft-client groups create " + name + " --kind " + group.kind() + " --on "
-                        + DisplayText.shellQuoted(String.join(",", nodes)),
-                "  raft-client --group " + name + " restore FILE");
+                        + DisplayText.shellQuoted(String.join(",", nodes)) + " --restore FILE");
     }
 
     private static String part(String label, List<String> nodes) {

@@ -90,16 +90,14 @@ final class GroupsRecovery {
         RecoveredState state =
                 data.state().orElseThrow(() -> new IOException(data.damage().get(0)));
         Configuration members = data.configuration().orElseThrow();
-        long index = state.configurations().stream()
-                .mapToLong(RecoveredState.ConfigurationAt::index)
-                .reduce(state.base().configurationIndex(), Math::max);
+        long index = DirectoryRecovery.configurationIndex(state);
         // One copy is compared with no other, so its id may count as committed.
         Copy.Log log = new Copy.Log(
                 DirectoryRecovery.last(state), members, index, state.base().index(), members.logId());
         String address =
                 members.member(data.birth().self()).map(Member::address).orElse("");
         return new Copy(
-                group, "", data.birth(), address, data.incarnation(), log, 0, DirectoryRecovery.isPending(data), true);
+                group, "", data.birth(), address, data.incarnation(), log, 0, DirectoryRecovery.isPending(data));
     }
 
     private List<GroupDecision> plan(List<Copy> copies) {

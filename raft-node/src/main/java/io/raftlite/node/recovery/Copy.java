@@ -14,8 +14,7 @@ import io.raftlite.node.storage.Birth;
  * @param groupId its id in the catalog; empty if the catalog has not made it
  * @param birth the identity of the copy, with its current cluster id
  * @param databaseIndex the index of a database, which is ahead of the log after it was received; 0 if there is none
- * @param isPending whether the copy was recovered, and has no entry of a leader since
- * @param mayLead whether its priority lets it start an election
+ * @param isPending whether the copy was recovered, and still needs its first election
  */
 public record Copy(
         String group,
@@ -25,8 +24,7 @@ public record Copy(
         long incarnation,
         Log log,
         long databaseIndex,
-        boolean isPending,
-        boolean mayLead) {
+        boolean isPending) {
 
     /**
      * The state of a log.
@@ -81,6 +79,6 @@ public record Copy(
     /** Returns the copy that another member is assumed to have, when it cannot be asked. */
     Copy assumedAt(Member member) {
         Birth other = new Birth(birth.clusterName(), birth.cluster(), member.id(), birth.initial());
-        return new Copy(group, groupId, other, member.address(), member.incarnation(), log, 0, isPending, true);
+        return new Copy(group, groupId, other, member.address(), member.incarnation(), log, 0, isPending);
     }
 }

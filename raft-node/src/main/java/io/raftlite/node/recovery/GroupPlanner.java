@@ -227,8 +227,7 @@ final class GroupPlanner {
         SortedSet<String> outdated = nodes(all);
         outdated.removeAll(nodes(continuing));
         Nodes members = new Nodes(nodes(continuing), continuing.size());
-        return new GroupDecision(
-                Outcome.RECOVERED, order, Optional.of(source), members, former, outdated, leadNote(continuing, source));
+        return new GroupDecision(Outcome.RECOVERED, order, Optional.of(source), members, former, outdated, "");
     }
 
     /** Returns whether the catalog knows a change of members that a copy lacks. A pending copy has dropped its configurations. */
@@ -279,12 +278,6 @@ final class GroupPlanner {
         NodeId id = copy.birth().self();
         String address = source.configuration().member(id).map(Member::address).orElse(copy.address());
         return new Member(id, address, Member.Kind.VOTER, copy.incarnation());
-    }
-
-    private static String leadNote(List<Copy> continuing, Copy source) {
-        boolean mayLead = continuing.stream()
-                .anyMatch(copy -> copy.mayLead() && copy.last().equals(source.last()));
-        return mayLead ? "" : source.node() + " must lead first, so restart it with a priority above 0";
     }
 
     private GroupDecision blocked(String note) {

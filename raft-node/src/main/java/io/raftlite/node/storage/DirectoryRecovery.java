@@ -83,19 +83,36 @@ public final class DirectoryRecovery {
                 : state.tail().get(state.tail().size() - 1).id();
     }
 
-    /** Returns whether a directory was recovered, and its log, which ends at {@code last}, has no entry of a leader since. */
-    public static boolean isPending(DataDirectory data, EntryId last) {
-        return isPending(data.identity(), last);
+    /** Returns whether a directory was recovered, and its log, as it is now, still needs its first election. */
+    public static boolean isPending(DataDirectory data, EntryId last, long configurationIndex) {
+        return isPending(data.identity(), last, configurationIndex);
+    }
+
+    /** Returns the same for a log that has not started. */
+    public static boolean isPending(DataDirectory data) {
+        RecoveredState state = data.log().recovered();
+        return isPending(data.identity(), last(state), configurationIndex(state));
     }
 
     public static boolean isPending(OfflineData data) {
-        return isPending(data.identity(), last(data.state().orElseThrow()));
+        RecoveredState state = data.state().orElseThrow();
+        return isPending(data.identity(), last(state), configurationIndex(state));
     }
 
-    private static boolean isPending(IdentityFile identity, EntryId last) {
+    /** The first leader after a recovery by an earlier release has appended no configuration, so only its term shows. */
+    private static boolean isPending(IdentityFile identity, EntryId last, long configurationIndex) {
         return identity.recovery()
-                .filter(recovery -> last.term() < recovery.lost().term())
+                .filter(recovery -> recovery.needsAllVotes()
+                        ? configurationIndex == 0
+                        : last.term() < recovery.lost().term())
                 .isPresent();
+    }
+
+    /** Returns the index of the latest configuration of a log. */
+    public static long configurationIndex(RecoveredState state) {
+        return state.configurations().stream()
+                .mapToLong(RecoveredState.ConfigurationAt::index)
+                .reduce(state.base().configurationIndex(), Math::max);
     }
 
     /** Returns the ids of the members before each recovery of a directory. */

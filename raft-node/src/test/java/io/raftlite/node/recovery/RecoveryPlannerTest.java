@@ -63,7 +63,6 @@ class RecoveryPlannerTest {
         private long logId = 1;
         private long databaseIndex;
         private boolean isPending;
-        private boolean mayLead = true;
 
         Disk(String node, String members) {
             this.node = node;
@@ -88,8 +87,7 @@ class RecoveryPlannerTest {
             Birth birth = new Birth("raft", cluster, NodeId.of(node), Configuration.EMPTY);
             Copy.Log log = new Copy.Log(new EntryId(index, Math.min(index, 1)), members, configurationIndex, 0, logId);
             String id = group.equals(GROUP) ? "id" : "";
-            copies.add(new Copy(
-                    group, id, birth, "http://" + node + ":1", incarnation, log, databaseIndex, isPending, mayLead));
+            copies.add(new Copy(group, id, birth, "http://" + node + ":1", incarnation, log, databaseIndex, isPending));
         }
     }
 
@@ -197,13 +195,6 @@ class RecoveryPlannerTest {
         new Disk("D", "ABCde").with(own -> own.databaseIndex = 12).endsAt(6);
 
         assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=D members=D outdated=C");
-    }
-
-    @Test
-    void the_plan_says_that_the_most_complete_copy_needs_a_priority() {
-        new Disk("D", "ABCd").with(own -> own.mayLead = false).endsAt(9);
-
-        assertThat(plan("ABC").note()).contains("priority above 0");
     }
 
     @Test
