@@ -420,6 +420,11 @@ public final class Raft {
         return server.log().termStarts(limit);
     }
 
+    /** Returns whether the log ends with the announcement of a {@linkplain #jump jump}. */
+    public boolean isJumping() {
+        return server.jump() != null;
+    }
+
     /** Returns the current status. */
     public Status status() {
         return server.status();

@@ -559,6 +559,11 @@ public final class Replica {
         return halted == null ? raft.status() : HaltedStatus.of(raft.status());
     }
 
+    /** See {@link Raft#isJumping}. A database may then be at the target already. */
+    public boolean isJumping() {
+        return raft.isJumping();
+    }
+
     /** Returns the first entry of each of the latest runs of equal terms in the log, in order; at most {@code limit}. */
     public List<EntryId> termStarts(int limit) {
         return raft.termStarts(limit);

@@ -47,25 +47,32 @@ record RecoverableGroup(
 
     /** Describes the copy, and fails if the group has stopped. */
     CompletableFuture<Copy> copy(String groupId) {
-        CompletableFuture<Copy.Log> log = new CompletableFuture<>();
-        engine.loop().request(replica -> log.complete(log(replica)), log::completeExceptionally);
         // A database that a leader feeds is not ahead for long, and its applier may be busy.
         CompletableFuture<Long> database =
                 isReady.getAsBoolean() ? CompletableFuture.completedFuture(0L) : engine.databaseIndex();
-        return log.thenCombine(
-                database,
-                (state, databaseIndex) -> new Copy(
-                        name(),
-                        groupId,
-                        birth,
-                        config.advertise().toString(),
-                        directory.map(DataDirectory::incarnation).orElse(0L),
-                        state,
-                        databaseIndex,
-                        directory
-                                .filter(data ->
-                                        DirectoryRecovery.isPending(data, state.last(), state.configurationIndex()))
-                                .isPresent()));
+        return database.thenCompose(index -> {
+            // The log is read after the database, so a jump that has moved the database shows in it.
+            CompletableFuture<Copy> copy = new CompletableFuture<>();
+            engine.loop()
+                    .request(
+                            replica -> copy.complete(copy(groupId, log(replica), replica.isJumping() ? 0 : index)),
+                            copy::completeExceptionally);
+            return copy;
+        });
+    }
+
+    private Copy copy(String groupId, Copy.Log log, long databaseIndex) {
+        return new Copy(
+                name(),
+                groupId,
+                birth,
+                config.advertise().toString(),
+                directory.map(DataDirectory::incarnation).orElse(0L),
+                log,
+                databaseIndex,
+                directory
+                        .filter(data -> DirectoryRecovery.isPending(data, log.last(), log.configurationIndex()))
+                        .isPresent());
     }
 
     private static Copy.Log log(Replica replica) {

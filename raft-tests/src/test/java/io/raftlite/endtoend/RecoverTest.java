@@ -226,6 +226,26 @@ class RecoverTest {
 
     @Test
     @Tag("long")
+    void lost_nodes_that_are_back_on_empty_disks_get_their_groups_again() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        create("orders", "A,B,C");
+        stop("A,B");
+        wipe("A");
+        wipe("B");
+        start("A,B");
+
+        assertThat(recover("A", "B").restart()).containsExactly("A", "B", "C");
+        restart("A,B,C");
+
+        awaitVoters("C", "orders", "A,B,C");
+        assertValue("orders", "orders");
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(admin().examine().findings()).isEmpty());
+    }
+
+    @Test
+    @Tag("long")
     void groups_end_healthy_on_the_survivors_and_survive_a_second_disaster() throws Exception {
         hasGroups = true;
         found("A,B,C,D,E");

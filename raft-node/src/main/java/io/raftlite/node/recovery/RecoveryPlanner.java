@@ -66,9 +66,15 @@ public final class RecoveryPlanner {
         }
         Map<String, Integer> load = new TreeMap<>();
         decisions.forEach(decision -> decision.members().ids().forEach(node -> load.merge(node, 1, Integer::sum)));
+        // A lost node that is back on an empty disk joins the catalog at its restart.
+        Set<String> hosts = new TreeSet<>(nodes.get().members().ids());
+        reports.stream()
+                .map(report -> report.self().id())
+                .filter(lost::contains)
+                .forEach(hosts::add);
         List<GroupDecision> refilled = new ArrayList<>();
         for (GroupDecision decision : decisions) {
-            refilled.add(refill(decision, nodes.get().members().ids(), load));
+            refilled.add(refill(decision, hosts, load));
         }
         return refilled;
     }
@@ -130,6 +136,9 @@ public final class RecoveryPlanner {
                 .map(SurvivorReport::self)
                 .filter(node ->
                         nodes.contains(node.id()) && !decision.members().ids().contains(node.id()))
+                // Without a recorded incarnation, the lost member could not be told from the new one.
+                .filter(node -> decision.order().removed().stream()
+                        .noneMatch(old -> old.id().value().equals(node.id()) && old.incarnation() == 0))
                 .filter(node -> hasKind(node.id(), entry.get().kind()))
                 .sorted(Comparator.comparing((SurvivorReport.Node node) ->
                                 decision.outdated().contains(node.id()))
