@@ -267,7 +267,10 @@ class GroupsOfflineTest {
                 .until(() -> orders.served().report().lastBackup().orElseThrow().getEpochSecond() > 0);
 
         assertThat(orders.served().report().failingBackup()).isEmpty();
-        assertThat(files(backups)).containsExactly(backups.resolve("blocked"), backups.resolve("orders"));
+        assertThat(files(backups))
+                .filteredOn(file -> !file.toString().contains("groups-A-"))
+                .as("besides the manifest")
+                .containsExactly(backups.resolve("blocked"), backups.resolve("orders"));
         orders.restore(files(backups.resolve("orders")).get(0));
     }
 
