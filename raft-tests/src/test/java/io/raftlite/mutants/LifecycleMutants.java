@@ -2,7 +2,7 @@ package io.raftlite.mutants;
 
 import java.util.List;
 
-/** Faults in founding logs, and in creating, moving and deleting groups. */
+/** Faults in founding logs, in creating, moving and deleting groups, and in restoring and recovering them. */
 final class LifecycleMutants {
     private static final String CATALOG = "node/catalog/";
 
@@ -103,7 +103,25 @@ final class LifecycleMutants {
                         CATALOG + "Catalog.java",
                         "if (!members.has(node)) {",
                         "if (false) {",
-                        "no leftovers"));
+                        "no leftovers"),
+                of(
+                        "a majority of the survivors elects the first leader",
+                        "Recovery.java",
+                        "server.configuration().voters().stream().allMatch(granted)",
+                        "server.quorum().isHeldBy(granted)",
+                        "a recovery keeps what a survivor has"),
+                of(
+                        "a recovery ignores a move that only the catalog knows",
+                        "node/recovery/GroupPlanner.java",
+                        ".filter(listed -> isAfter(listed, best))",
+                        ".filter(listed -> false)",
+                        "an outdated copy is not revived"),
+                of(
+                        "a command that a restore has undone gets its first result",
+                        "replica/Applier.java",
+                        "sessions.lastRestore().requireAfter(entryId);",
+                        "",
+                        "an acknowledged command has its effect"));
     }
 
     private static Mutant of(String name, String file, String old, String replacement, String breaks) {

@@ -32,6 +32,8 @@ final class LifecycleRecovery {
     /** How long each step may take after the faults. */
     private static final long TIMEOUT_NANOS = 180 * SECOND;
 
+    private static final String MOVED = "moved";
+
     private final LifecycleRun run;
     private final LifecycleChecker checker;
     private final LifecycleWorkload workload;
@@ -76,8 +78,13 @@ final class LifecycleRecovery {
             return;
         }
         hasBegun = true;
-        chooseSurvivors();
-        letSurvivorsLag();
+        boolean missesMove = !run.settings().isPlain() && random.happens(0.3);
+        chooseSurvivors(missesMove);
+        if (missesMove) {
+            moveToLostNodes();
+        } else {
+            letSurvivorsLag();
+        }
         survivors.retainAll(healthyNodes());
         if (!survivors.isEmpty()) {
             isRecovering = true;
@@ -107,15 +114,19 @@ final class LifecycleRecovery {
     }
 
     /** Three survivors have a majority without the best of them. They are no majority of the cluster if some are learners. */
-    private void chooseSurvivors() {
-        boolean hasLearners = random.happens(0.4);
-        for (int tries = 0; hasLearners && tries < 3 && checker.nodes().size() < 5; tries++) {
+    private void chooseSurvivors(boolean missesMove) {
+        boolean hasLearners = !missesMove && random.happens(0.5);
+        for (int tries = 0;
+                (hasLearners || missesMove) && tries < 3 && checker.nodes().size() < 5;
+                tries++) {
             var unused = run.operator().addNode();
         }
         List<NodeId> candidates = new ArrayList<>(healthyNodes());
         int half = checker.nodes().size() / 2;
         // With more than half of the nodes, only some groups need a recovery.
-        long count = hasLearners ? 3 : random.happens(0.15) ? half + 1 : random.between(1, Math.max(1, half));
+        long count = hasLearners
+                ? 3
+                : missesMove ? 2 : random.happens(0.15) ? half + 1 : random.between(1, Math.max(1, half));
         while (survivors.size() < count && candidates.size() > 1) {
             NodeId node = random.oneOf(candidates);
             candidates.remove(node);
@@ -147,6 +158,28 @@ final class LifecycleRecovery {
                     .forEach(workload::use);
         }
         run.threads().sleep(random.between(0, 10 * FaultContext.MILLI));
+    }
+
+    /** Moves a new group away from a survivor that is absent. Only the catalog of the other survivor will know of that. */
+    private void moveToLostNodes() {
+        List<NodeId> others = new ArrayList<>(checker.nodes());
+        others.removeAll(survivors);
+        LifecycleClient client = run.operator().client();
+        if (others.size() < 3 || survivors.isEmpty()) {
+            return;
+        }
+        NodeId absent = survivors.get(0);
+        if (client.create(MOVED, List.of(absent, others.get(0), others.get(1)))) {
+            run.threads().sleep(random.between(0, 2 * SECOND));
+            run.nemesis().detach(run.host(absent), random.between(10 * SECOND, 25 * SECOND));
+            for (int tries = 0;
+                    tries < 3
+                            && !client.move(MOVED, absent.value(), others.get(2).value());
+                    tries++) {
+                run.threads().sleep(SECOND);
+            }
+            run.threads().sleep(random.between(0, 2 * SECOND));
+        }
     }
 
     private void loseOthers() {
@@ -216,13 +249,16 @@ final class LifecycleRecovery {
         if (run.hasFaults() && random.happens(0.2)) {
             interrupt(run.host(random.oneOf(survivors)));
         }
-        Optional<Catalog.State> catalog = survivors.stream()
+        List<Catalog.State> catalogs = survivors.stream()
                 .flatMap(node -> Optional.ofNullable(run.host(node).program()).map(LifecycleProgram::catalog).stream())
-                .max(Comparator.comparingLong(Catalog.State::index));
+                .toList();
         SimHttp.Reply reply = run.operator().client().recover(random.oneOf(survivors), calledLost);
-        if (reply.status() / 100 != 4) {
+        // A request that has failed may have staged its plan too, if all survivors ran.
+        if (reply.isOk() || (reply.status() / 100 != 4 && catalogs.size() == survivors.size())) {
             checker.recoveries()
-                    .plans(catalog.orElseGet(() -> checker.catalogs().stateAt(0)));
+                    .plans(catalogs.stream()
+                            .max(Comparator.comparingLong(Catalog.State::index))
+                            .orElseGet(() -> checker.catalogs().stateAt(0)));
         }
         if (!reply.isOk()) {
             // The survivors may know other nodes than the operator does.
