@@ -97,6 +97,8 @@ class FindingGroupsTest {
                             "/readyz",
                             "/openapi.json",
                             "/api/v1/drain",
+                            "/api/v1/recover",
+                            "/api/v1/recovery",
                             "/groups",
                             "/api/v1/groups",
                             "/api/v1/groups/{group}",
