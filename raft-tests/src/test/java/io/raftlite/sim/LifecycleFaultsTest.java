@@ -61,8 +61,7 @@ class LifecycleFaultsTest {
                     .containsAll(names("operation ", LifecycleRecovery.Operation.values()))
                     .containsAll(names("plan ", OUTCOMES.toArray()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
-                    .containsAll(names("refusal ", REFUSALS.toArray()))
-                    .contains("rejection RESTORED");
+                    .containsAll(names("refusal ", REFUSALS.toArray()));
         }
     }
 

@@ -115,7 +115,7 @@ final class LifecycleWorkload {
         Supplier<CompletableFuture<Applied>> submit = () -> calls.submit(NumberList.command(write.number), write.origin)
                 .whenComplete((applied, failure) -> {
                     if (failure != null && Calls.reason(failure) instanceof RaftException.Rejected refusal) {
-                        run.count("rejection " + refusal.reason());
+                        run.count(LifecycleSituation.WRITE_FROM_BEFORE_A_RESTORE_REFUSED, refusal.isBeforeRestore());
                         if (write.origin instanceof Origin.InSession own
                                 && refusal.reason() == RaftException.Rejected.Reason.SESSION_EXPIRED) {
                             sessions.remove(copy.group, own.session());
