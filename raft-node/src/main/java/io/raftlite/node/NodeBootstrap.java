@@ -71,7 +71,7 @@ final class NodeBootstrap {
         URI contact = config.join().orElseThrow();
         try {
             Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
-            requireFixed(config, contact, peers, birth);
+            requireFixed(config, contact, peers);
             return birth;
         } catch (IOException | IllegalStateException | NullPointerException failure) {
             throw new NodeException(
@@ -82,7 +82,7 @@ final class NodeBootstrap {
     }
 
     /** Keeps a fixed group from joining a run-time group with its name, whose id would stay in its directory for good. */
-    private static void requireFixed(NodeConfig config, URI contact, PeerApiClient peers, Birth birth)
+    private static void requireFixed(NodeConfig config, URI contact, PeerApiClient peers)
             throws IOException, NodeException {
         String group = Addresses.groupAt(config.advertise());
         if (group.isEmpty() || group.equals(Catalog.NAME)) {
@@ -91,11 +91,16 @@ final class NodeBootstrap {
         JsonObject catalog;
         try {
             catalog = peers.get(Addresses.port(contact.toString()) + CatalogRoutes.GROUPS, JOIN_TIMEOUT);
-        } catch (PeerApiClient.RefusedException hasNoCatalog) {
+        } catch (PeerApiClient.RefusedException refused) {
+            if (refused.status() >= 500) {
+                // The contact may have a catalog that has no leader now.
+                throw refused;
+            }
             return;
         }
-        // A copy that was deleted or moved away may still run at the contact.
-        if (has(catalog, "groups", "id", birth.cluster()) || has(catalog, "leftovers", "group", group)) {
+        // A recovery changes the cluster id, so the name counts. A copy that was deleted or moved away may still run at
+        // the contact.
+        if (has(catalog, "groups", "name", group) || has(catalog, "leftovers", "group", group)) {
             throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
                     + " program can start it by itself; delete that one, or rename this one");
         }
@@ -165,17 +170,25 @@ final class NodeBootstrap {
         }
     }
 
+    private static boolean isRecovered(NodeConfig config) throws NodeException {
+        try {
+            return DataDirectory.isRecovered(config.data());
+        } catch (StorageException refused) {
+            throw NodeException.of(refused);
+        }
+    }
+
     private static Birth configured(NodeConfig config) {
         return new Birth(config.clusterName(), config.clusterId(), config.self(), config.initialConfiguration());
     }
 
     /** Returns the identity in the data, unless {@code --join} names a node of another cluster. */
     private static Birth joined(NodeConfig config, PeerApiClient peers, Birth known) throws NodeException {
-        // The survivors of a recovery change their cluster one by one.
+        // The survivors of a recovery change their cluster one by one, and a lost contact may come back in the old one.
         Path data = Addresses.groupAt(config.advertise()).isEmpty()
                 ? config.data()
                 : config.data().resolve("../..").normalize();
-        if (StagedPlan.existsIn(data)) {
+        if (StagedPlan.existsIn(data) || isRecovered(config)) {
             return known;
         }
         Optional<Birth> there = ask(config, peers);

@@ -14,6 +14,7 @@ import io.raftlite.client.Recovery;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
+import io.raftlite.sim.Registers;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -67,6 +68,12 @@ class RecoverTest {
                 plain.put(id, RaftNode.start(config));
             }
         }
+    }
+
+    private NodeConfig joining(String id, String contact) {
+        return NodeConfig.joining(id, addresses.get(id), addresses.get(contact))
+                .data(directory.resolve(id))
+                .build();
     }
 
     private void stop(String ids) {
@@ -182,6 +189,40 @@ class RecoverTest {
 
         assertThatThrownBy(() -> plain.get("A").register().get(1, MINUTES))
                 .hasCauseInstanceOf(RaftException.NotLeader.class);
+    }
+
+    @Test
+    void a_survivor_starts_although_its_contact_is_back_in_the_old_cluster() throws Exception {
+        found("A,B,C");
+        write("", "kept");
+        catchUp("C", "");
+        stop("A,B");
+        recover("A", "B");
+        restart("C");
+        await().atMost(WAIT).until(() -> !Files.exists(directory.resolve("C/recovery")));
+        stop("C");
+        start("A");
+
+        plain.put("C", RaftNode.start(joining("C", "A")));
+
+        catchUp("C", "");
+    }
+
+    @Test
+    void a_fixed_group_does_not_join_a_recovered_one_with_its_name() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        create("orders", "A,B,C");
+        stop("A,B");
+        recover("A", "B");
+        restart("C");
+        assertValue("orders", "orders");
+        addresses.put("D", addresses.get("A"));
+
+        hosts.put("D", RaftGroups.builder(joining("D", "C")).start());
+
+        assertThatThrownBy(() -> hosts.get("D").group("orders", new Registers()))
+                .hasMessageContaining("was created at run time");
     }
 
     @Test

@@ -405,6 +405,15 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns whether a used directory was recovered from a lost quorum. */
+    public static boolean isRecovered(Path directory) throws StorageException {
+        try {
+            return read(new FileDisk(directory)).recovery().isPresent();
+        } catch (IOException failure) {
+            throw StorageErrors.unusable(directory, failure);
+        }
+    }
+
     /** Returns the identity of this directory; after a recovery from a lost quorum, with the new cluster id. */
     public Birth birth() {
         return identity.current();
