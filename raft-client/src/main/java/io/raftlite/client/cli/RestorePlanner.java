@@ -219,7 +219,8 @@ final class RestorePlanner {
             problems.add(new Problem(
                     group, Reason.MISSING, text, hint.isEmpty() ? "add a backup of it to the command" : hint));
         } else {
-            deleted.forEach(history -> notes.add("left out: the deleted group " + group + "; to bring it back, add "
+            String what = entry.isPresent() ? "an earlier group named " : "the deleted group ";
+            deleted.forEach(history -> notes.add("left out: " + what + group + "; to bring it back, add "
                     + history.newest().file() + " to the command"));
             entry.ifPresent(listed -> {
                 chooseLog(group, current, entry);
