@@ -141,8 +141,7 @@ final class PendingCall {
     private Optional<RaftException> rejected(Rejected reason) {
         if (reason.reason() == Rejected.Reason.ALREADY_SEEN || reason.isBeforeRestore()) {
             // These are the only rejections of a command that was applied. An application that leaves the numbers to
-            // its
-            // node does not know them, and takes a rejection for the promise that nothing happened.
+            // its node does not know them, and takes a rejection for the promise that nothing happened.
             return Optional.of(isOnce ? new RaftException.OutcomeUnknown(String.valueOf(reason.getMessage())) : reason);
         }
         if (!unknownOutcome.isEmpty()) {

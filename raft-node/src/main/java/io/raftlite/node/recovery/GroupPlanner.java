@@ -210,8 +210,7 @@ final class GroupPlanner {
             return ended(Outcome.LOST, former);
         }
         // A member that was removed may have writes that the remaining members lack. A database has only committed
-        // ones, so if it
-        // is ahead of all logs, it is the most complete copy, and no log can bring the others up to it.
+        // ones, so if it is ahead of all logs, it is the most complete copy, and no log can bring the others up to it.
         Optional<Copy> ahead = candidates.stream()
                 .filter(copy -> copy.databaseIndex() > best.last().index())
                 .max(Comparator.comparingLong(Copy::databaseIndex));
