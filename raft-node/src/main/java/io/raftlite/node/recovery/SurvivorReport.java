@@ -40,6 +40,10 @@ public record SurvivorReport(
     Map<String, String> recoveredClusters() {
         Map<String, String> clusters = new TreeMap<>();
         for (Copy copy : copies) {
+            if (!copy.groupId().isEmpty()) {
+                // Only the catalog gives a run-time group members. A fixed group with its name must not join it.
+                continue;
+            }
             if (copy.configuration().recoveries() > 0) {
                 clusters.put(copy.birth().clusterName(), copy.cluster());
             }
