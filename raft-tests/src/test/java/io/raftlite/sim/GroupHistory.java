@@ -84,6 +84,9 @@ final class GroupHistory {
     /** Whether a founder has lost its disk before enough others had recorded its incarnation; it may then vote twice. */
     boolean hasUnrecordedLoss;
 
+    /** Whether that loss has broken a guarantee. The members then differ for good, also if a second log is founded later. */
+    boolean hasUsedExcuse;
+
     GroupHistory(String name, String id, boolean isRunTime) {
         this.name = name;
         this.id = id;
@@ -143,7 +146,7 @@ final class GroupHistory {
 
     /** Returns whether the guarantees within one log may be broken. Two logs must never be spliced, even then. */
     boolean isExcused() {
-        return hasUnrecordedLoss && proposedLogs.size() <= 1;
+        return hasUnrecordedLoss && (proposedLogs.size() <= 1 || hasUsedExcuse);
     }
 
     /** Returns whether the first log cannot elect a leader any more, if only these nodes are left. */

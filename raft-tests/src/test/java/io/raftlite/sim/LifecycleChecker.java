@@ -118,6 +118,7 @@ final class LifecycleChecker {
         if (!group.isExcused() && !(group.isRunTime && root.isExcused())) {
             throw new SimulationException(guarantee + ": " + facts);
         }
+        group.hasUsedExcuse = true;
         run.note(() -> "excused: " + guarantee + ": " + facts);
         run.count("excused after the loss of an unrecorded founder");
     }

@@ -146,6 +146,8 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public boolean explains(String line, Throwable cause) {
+        // A wiped member that has started from a backup again halts when its own call is refused.
+        wasCalledWiped |= line.contains("with another disk, so the backup in --restore is outdated");
         // A backup fails if its leader is lost.
         return hasExcuse() || (cause instanceof RaftException && line.startsWith("cannot send a response"));
     }
