@@ -75,7 +75,9 @@ final class DataChecker {
                 group,
                 "a write is applied twice",
                 facts);
-        run.count(LifecycleSituation.UNDONE_WRITE_APPLIED_AGAIN, earlier.size() > 1);
+        if (earlier.size() > 1) {
+            run.count("undone write applied again");
+        }
         checker.require(step.index() > step.before().index(), group, "the index of a state goes back", facts);
         checker.require(
                 step.after().timeMillis() >= Math.max(step.before().timeMillis(), log.timeBefore(step.index())),
