@@ -25,7 +25,11 @@ public record SurvivorReport(
         List<Node> known,
         List<GroupOrder> staged) {
 
-    /** @param port the node's address, without the path of a group; empty if it is not known */
+    /**
+     * A node of the cluster.
+     *
+     * @param port the node's address, without the path of a group; empty if it is not known
+     */
     public record Node(String id, String name, String port) {}
 
     /** A copy whose log cannot be examined. */
