@@ -38,9 +38,8 @@ record LastRestore(long index, long timeMillis) {
     }
 
     private Rejected refusal() {
-        return Rejected.beforeRestore(
-                "this command was applied before, but the restore at index " + index
-                        + " may have undone it; it was not applied" + " again");
+        return Rejected.beforeRestore("this command was applied before, but the restore at index " + index
+                + " may have undone it; it was not applied again");
     }
 
     /** Returns u64 index and u64 log time; nothing for {@link #NONE}. */

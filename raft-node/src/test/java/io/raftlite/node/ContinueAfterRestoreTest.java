@@ -99,7 +99,8 @@ class ContinueAfterRestoreTest {
 
         assertThatThrownBy(() -> follower.submit(Sum.number(50), key).get(1, MINUTES))
                 .cause()
-                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.isBeforeRestore()).isTrue());
+                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.isBeforeRestore())
+                        .isTrue());
         assertThat(follower.submit(Sum.number(1)).get(1, MINUTES).result().getLong(0))
                 .isEqualTo(3);
     }

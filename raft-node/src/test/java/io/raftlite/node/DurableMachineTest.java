@@ -246,7 +246,8 @@ class DurableMachineTest {
             assertThat(add(node, 100)).isEqualTo(101);
         }
         try (RaftNode node = start(new DurableSum(hasFiles))) {
-            assertThatThrownBy(() -> value(node.submit(Sum.number(10), KEY))).hasMessageContaining("may have undone it");
+            assertThatThrownBy(() -> value(node.submit(Sum.number(10), KEY)))
+                    .hasMessageContaining("may have undone it");
             assertThat(sum(node)).isEqualTo(101);
         }
         assertThat(stateOf("A")).containsExactly("database");
