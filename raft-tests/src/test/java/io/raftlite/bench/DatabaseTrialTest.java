@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -102,8 +103,7 @@ class DatabaseTrialTest {
             new Backup("values", "", content -> {
                         for (long position = 0; position < archive.sizeBytes(); ) {
                             ByteBuffer block = archive.read(position);
-                            content.write(block.array(), block.position(), block.remaining());
-                            position += block.remaining();
+                            position += Channels.newChannel(content).write(block);
                         }
                     })
                     .writeTo(out);

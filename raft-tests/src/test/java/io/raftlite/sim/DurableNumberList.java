@@ -110,7 +110,9 @@ final class DurableNumberList implements DurableStateMachine {
 
             @Override
             public byte[] digest() {
-                return state.array();
+                byte[] digest = new byte[state.capacity()];
+                state.duplicate().clear().get(digest);
+                return digest;
             }
 
             @Override

@@ -31,6 +31,7 @@ final class LifecycleBackups {
     private static final long TIMEOUT_NANOS = 20 * SECOND;
     private static final int ATTEMPTS = 4;
 
+    @SuppressWarnings("ArrayRecordComponent") // Files are never compared.
     private record BackupFile(String name, byte[] bytes) {}
 
     private final LifecycleRun run;
@@ -123,7 +124,11 @@ final class LifecycleBackups {
             BackupFile file = files.get(i);
             if (!names.contains(file.name)) {
                 names.add(file.name);
-                isComplete &= (create(file) || create(file)) && restore(file);
+                boolean exists = create(file);
+                if (!exists) {
+                    exists = create(file);
+                }
+                isComplete &= exists && restore(file);
             }
         }
         return isComplete;

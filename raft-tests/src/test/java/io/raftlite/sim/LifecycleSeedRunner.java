@@ -34,7 +34,7 @@ public final class LifecycleSeedRunner {
         }
     }
 
-    /** @param events how many of the last events the report has */
+    /** Runs a seed; the report has the last {@code events} events. */
     @SuppressWarnings("unchecked")
     public Result run(long seed, int events) {
         Object[] parts = entryPoint.apply(seed, events);

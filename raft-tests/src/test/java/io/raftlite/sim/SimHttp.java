@@ -28,9 +28,11 @@ import okio.Buffer;
 /** Carries HTTP requests of nodes and operators over the simulated network, each on a connection of its own. */
 final class SimHttp {
     /** @param target the path and the query */
+    @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
     record Message(String method, String target, Headers headers, byte[] body) {}
 
     /** A response, or with a status of 0 or less the reason why there is none. */
+    @SuppressWarnings("ArrayRecordComponent") // Only the constants are compared, which share their array.
     record Reply(int status, Headers headers, byte[] body) {
         static final Reply REFUSED = failure(0, "connection refused");
         static final Reply RESET = failure(-1, "connection reset");

@@ -26,7 +26,11 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
 
     private static final long COPY_MARGIN_MILLIS = 60_000;
 
-    /** @throws IOException saying why, if the file is not a whole backup */
+    /**
+     * Reads and verifies a file.
+     *
+     * @throws IOException saying why, if the file is not a whole backup
+     */
     public static InitialBackup read(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new IOException("there is no such file");
