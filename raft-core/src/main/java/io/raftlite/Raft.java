@@ -87,6 +87,14 @@ public final class Raft {
         server.founding().allow(isAllowed);
     }
 
+    /**
+     * Writes the commit index now. Otherwise it is written with the next entry, so a server that restarts without a leader does not
+     * apply its last entries.
+     */
+    public void persistCommitIndex() {
+        server.persistCommitIndex();
+    }
+
     /** Changes {@link RaftConfig#logCacheBytes}. */
     public void limitCache(long bytes) {
         server.log().limitCache(bytes);

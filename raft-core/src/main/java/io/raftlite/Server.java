@@ -164,6 +164,11 @@ final class Server {
         termFilter.receive(message);
     }
 
+    /** Starts a write, unless one is being collected: each write has the commit index. */
+    void persistCommitIndex() {
+        var unused = writes.change();
+    }
+
     /** Returns the changes of term, vote and log since the last call as one write, if there are any. */
     Optional<Ready.Persist> takePersist() {
         return writes.isForming()

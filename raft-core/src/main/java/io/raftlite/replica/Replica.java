@@ -230,6 +230,11 @@ public final class Replica {
         calls.run(() -> raft.limitCache(bytes));
     }
 
+    /** See {@link Raft#persistCommitIndex}. */
+    public void persistCommitIndex() {
+        calls.run(raft::persistCommitIndex);
+    }
+
     /** See {@link Raft#allowFounding}. */
     public void allowFounding(boolean isAllowed) {
         calls.run(() -> raft.allowFounding(isAllowed));

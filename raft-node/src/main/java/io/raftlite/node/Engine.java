@@ -23,6 +23,7 @@ import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.calls.SerialExecutor;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.engine.DatabaseSnapshots;
 import io.raftlite.node.engine.DiskSnapshots;
 import io.raftlite.node.engine.EventLoop;
@@ -37,6 +38,7 @@ import io.raftlite.node.engine.SnapshotStore;
 import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.node.events.MessageCounts;
 import io.raftlite.node.events.ReplicaInternals;
+import io.raftlite.node.http.Addresses;
 import io.raftlite.node.metrics.Meters;
 import io.raftlite.node.metrics.SlowCommandMonitor;
 import io.raftlite.node.state.DatabaseQueries;
@@ -108,6 +110,8 @@ final class Engine implements ReplicaInternals {
     private final Optional<NodeDatabase> database;
     private final Optional<DatabaseQueries> queries;
     private final LogCacheBudget.Share cache;
+    private final boolean isCatalog;
+    private long persistedCommitIndex;
     private long cacheBytes;
     private boolean defersSnapshots;
     private volatile int sessions;
@@ -130,6 +134,7 @@ final class Engine implements ReplicaInternals {
         this.directory = directory;
         this.config = config;
         this.birth = birth;
+        this.isCatalog = Addresses.groupAt(config.advertise()).equals(Catalog.NAME);
         this.budgets = budgets;
         this.cache = budgets.caches().new Share();
         this.cacheBytes = cacheBytes(false);
@@ -202,6 +207,7 @@ final class Engine implements ReplicaInternals {
         if (!host.isPlain()) {
             InliningLimits.count(background);
         }
+        this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), background());
         first[0] = monitor;
         publish(monitor, replica.status());
@@ -305,6 +311,12 @@ final class Engine implements ReplicaInternals {
         if (defersSnapshots != machine.restorable().isRestoring()) {
             defersSnapshots = !defersSnapshots;
             replica.deferSnapshots(defersSnapshots);
+        }
+        // A recovery is planned from the catalog of survivors that may have restarted. They must still know of the last
+        // move.
+        if (isCatalog && status.commitIndex() > persistedCommitIndex) {
+            persistedCommitIndex = status.commitIndex();
+            replica.persistCommitIndex();
         }
         sessions = replica.sessions();
         meters.afterStep(status, System.nanoTime());

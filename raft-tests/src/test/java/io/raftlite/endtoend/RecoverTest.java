@@ -8,12 +8,15 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.RecoveredState;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.Recovery;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.storage.OfflineGroups;
 import io.raftlite.sim.Registers;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -283,6 +286,27 @@ class RecoverTest {
         assertValue("orders", "orders");
         await().atMost(WAIT)
                 .untilAsserted(() -> assertThat(admin().examine().findings()).isEmpty());
+    }
+
+    @Test
+    void a_killed_survivor_still_knows_that_the_last_change_of_the_catalog_is_committed() throws Exception {
+        hasGroups = true;
+        found("A");
+        create("orders", "A");
+
+        await().atMost(WAIT).ignoreExceptions().until(() -> {
+            Path killed = Files.createTempDirectory(directory, "killed").resolve("A");
+            try (Stream<Path> files = Files.walk(directory.resolve("A"))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, killed.resolve(directory.resolve("A").relativize(file)));
+                }
+            }
+            Map<String, RecoveredState> logs = new TreeMap<>();
+            try (OfflineGroups groups = OfflineGroups.open(killed)) {
+                groups.forEach((group, data) -> logs.put(group, data.state().orElseThrow()), (group, reason) -> {});
+            }
+            return logs.get(Catalog.NAME).commitHint() == logs.get(Catalog.NAME).lastIndex();
+        });
     }
 
     @Test
