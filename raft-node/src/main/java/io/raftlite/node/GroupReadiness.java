@@ -87,7 +87,8 @@ final class GroupReadiness {
                     Catalog.State current = state.apply(own);
                     return own.isKept(current, name)
                             || (copy.filter(status -> !status.leader().isNone()).isEmpty()
-                                    && !own.isListed(current, name));
+                                    && !own.isListed(current, name)
+                                    && !own.isUnreportedMember(current, name));
                 })
                 .orElseGet(() -> !name.equals(Catalog.NAME)
                         && copy.filter(MemberRegistration::isRemoved).isPresent());

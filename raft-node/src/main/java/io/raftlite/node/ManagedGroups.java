@@ -335,6 +335,15 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 .isPresent();
     }
 
+    /** See {@link ReconcilePlanner#isUnreportedMember}. */
+    boolean isUnreportedMember(Catalog.State state, String name) {
+        Known copy = known.get(name);
+        return copy != null
+                && state.group(name)
+                        .filter(group -> ReconcilePlanner.isUnreportedMember(group, local(name, copy)))
+                        .isPresent();
+    }
+
     /** Returns whether the program has started this group by itself. */
     boolean isFixed(String group) {
         return groups.find(group).isPresent()

@@ -134,7 +134,7 @@ final class LifecycleDoctor {
             // writes.
             boolean keepsLeftovers =
                     checker.wasEverRemoved(node) || run.recovery().hasEnded();
-            for (String name : keepsLeftovers ? orphans(node) : List.<String>of()) {
+            for (String name : keepsLeftovers ? unlisted(node) : List.<String>of()) {
                 advise("prune " + name + " at " + node);
                 operator.client().prune(name, node);
             }
@@ -169,18 +169,6 @@ final class LifecycleDoctor {
     private void advise(String step) {
         run.note(() -> "the doctor advises: " + step);
         run.count(LifecycleSituation.REPAIR, true);
-    }
-
-    /** Returns the unlisted groups of a node, but not those whose leader has yet to report it as a member. */
-    private List<String> orphans(NodeId node) {
-        return unlisted(node).stream()
-                .filter(name -> {
-                    GroupCopy copy = run.host(node).copy(name);
-                    return !operator.liveGroups().contains(copy.group)
-                            || !copy.isCurrent()
-                            || !copy.group.committed.contains(node);
-                })
-                .toList();
     }
 
     /** Returns the names of the run-time groups that a node has, although the catalog does not list them there. */

@@ -260,6 +260,22 @@ public final class ReconcilePlanner {
                 .isPresent();
     }
 
+    /** Returns whether a copy has become a member after the last report of its group, as when the leader failed before the next. */
+    public static boolean isUnreportedMember(GroupEntry group, Local local) {
+        return group.id().equals(local.file().id())
+                && local.status()
+                        .filter(status -> status.configuration().contains(status.self()))
+                        // The entry that adds a learner may never be committed. A voter was a committed learner.
+                        .filter(status -> status.configuration().isVoter(status.self())
+                                || status.configurationIndex() <= status.commitIndex())
+                        .map(status -> GroupEntry.Membership.of(
+                                local.cluster(), status.configurationIndex(), status.configuration()))
+                        .filter(own -> own.isAfter(group.members()))
+                        .filter(own -> own.cluster().equals(group.members().cluster())
+                                || own.recoveries() > group.members().recoveries())
+                        .isPresent();
+    }
+
     /**
      * Returns whether a recovery has taken a leftover back, beside a listed member that lacks some of its entries, and the group has
      * yet to report that.
