@@ -82,7 +82,13 @@ record RecoverableGroup(
                 status.lastIndex(),
                 terms.isEmpty() ? status.snapshot().term() : terms.get(0).term());
         return new Copy.Log(
-                last, status.configuration(), status.configurationIndex(), status.firstIndex() - 1, status.logId());
+                last,
+                status.configuration(),
+                status.configurationIndex(),
+                status.firstIndex() - 1,
+                status.logId(),
+                status.commitIndex(),
+                status.term());
     }
 
     /** Returns the nodes that it has or had as members, with each address at which they may be. */

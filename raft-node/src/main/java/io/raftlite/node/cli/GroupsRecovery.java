@@ -93,7 +93,13 @@ final class GroupsRecovery {
         long index = DirectoryRecovery.configurationIndex(state);
         // One copy is compared with no other, so its id may count as committed.
         Copy.Log log = new Copy.Log(
-                DirectoryRecovery.last(state), members, index, state.base().index(), members.logId());
+                DirectoryRecovery.last(state),
+                members,
+                index,
+                state.base().index(),
+                members.logId(),
+                state.commitHint(),
+                state.hardState().term());
         String address =
                 members.member(data.birth().self()).map(Member::address).orElse("");
         return new Copy(

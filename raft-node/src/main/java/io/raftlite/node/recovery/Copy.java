@@ -32,9 +32,16 @@ public record Copy(
      * @param configuration the latest one, committed or not
      * @param baseIndex the index before its first entry
      * @param committedId the id of the log; 0 until it is known to be committed
+     * @param term the current term of its server
      */
     public record Log(
-            EntryId last, Configuration configuration, long configurationIndex, long baseIndex, long committedId) {
+            EntryId last,
+            Configuration configuration,
+            long configurationIndex,
+            long baseIndex,
+            long committedId,
+            long commitIndex,
+            long term) {
 
         /** Returns whether it has no command. The first configuration of a founder, and an uncommitted id, may be those of a wiped disk. */
         boolean isEmpty() {
@@ -66,6 +73,16 @@ public record Copy(
 
     boolean isEmpty() {
         return log.isEmpty();
+    }
+
+    /**
+     * Returns whether this log is known to have the entries that another copy's database has applied. Its length does not show that:
+     * a deposed leader has other entries at those indexes. But a log that ends in the other's term has all that were committed.
+     */
+    boolean covers(Copy other) {
+        return other.databaseIndex <= other.last().index()
+                || other.databaseIndex <= log.commitIndex
+                || (other.databaseIndex <= last().index() && last().term() >= other.log.term);
     }
 
     /** Returns whether a configuration means this disk, and not an earlier member with the same id. */

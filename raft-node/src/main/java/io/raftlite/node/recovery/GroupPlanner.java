@@ -212,7 +212,7 @@ final class GroupPlanner {
         // A member that was removed may have writes that the remaining members lack. A database has only committed
         // ones, so if it is ahead of all logs, it is the most complete copy, and no log can bring the others up to it.
         Optional<Copy> ahead = candidates.stream()
-                .filter(copy -> copy.databaseIndex() > best.last().index())
+                .filter(copy -> !best.covers(copy))
                 .max(Comparator.comparingLong(Copy::databaseIndex));
         boolean isBestNeeded = candidates.stream().filter(isMember).noneMatch(copy -> copy.last()
                 .equals(best.last()));

@@ -62,6 +62,8 @@ class RecoveryPlannerTest {
         private long configurationIndex = 2;
         private long logId = 1;
         private long databaseIndex;
+        private long commitIndex;
+        private long term = 1;
         private boolean isPending;
 
         Disk(String node, String members) {
@@ -85,7 +87,8 @@ class RecoveryPlannerTest {
         void endsAt(long index) {
             copies.removeIf(copy -> copy.node().equals(node) && copy.group().equals(group));
             Birth birth = new Birth("raft", cluster, NodeId.of(node), Configuration.EMPTY);
-            Copy.Log log = new Copy.Log(new EntryId(index, Math.min(index, 1)), members, configurationIndex, 0, logId);
+            Copy.Log log = new Copy.Log(
+                    new EntryId(index, Math.min(index, 1)), members, configurationIndex, 0, logId, commitIndex, term);
             String id = group.equals(GROUP) ? "id" : "";
             copies.add(new Copy(group, id, birth, "http://" + node + ":1", incarnation, log, databaseIndex, isPending));
         }
@@ -195,6 +198,20 @@ class RecoveryPlannerTest {
         new Disk("D", "ABCde").with(own -> own.databaseIndex = 12).endsAt(6);
 
         assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=D members=D outdated=C");
+    }
+
+    @Test
+    void a_longer_log_replaces_a_database_only_if_it_has_the_same_entries() {
+        new Disk("C", "ABCde").endsAt(20);
+        Disk received = new Disk("D", "ABCde").with(own -> own.databaseIndex = 12);
+        received.endsAt(6);
+        assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=C members=CD outdated=");
+
+        received.with(own -> own.term = 2).endsAt(6);
+        assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=D members=D outdated=C");
+
+        new Disk("C", "ABCde").with(own -> own.commitIndex = 12).endsAt(20);
+        assertThat(summary(plan("ABE"))).isEqualTo("RECOVERED from=C members=CD outdated=");
     }
 
     @Test
