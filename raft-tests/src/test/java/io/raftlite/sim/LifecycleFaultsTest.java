@@ -90,6 +90,9 @@ class LifecycleFaultsTest {
             for (long seed = next.getAndIncrement(); seed < first + seeds; seed = next.getAndIncrement()) {
                 LifecycleSeedRunner.Result result = runner.run(seed, 0);
                 result.counts().forEach((what, count) -> totals.merge(what, count, Long::sum));
+                if ((seed - first + 1) % ENOUGH == 0) {
+                    System.out.println("has reached seed " + seed);
+                }
                 if (!result.violation().isEmpty()) {
                     System.out.println("seed " + seed + ": " + result.violation());
                     violations.put(seed, result.violation());

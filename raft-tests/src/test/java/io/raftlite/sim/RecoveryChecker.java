@@ -55,7 +55,7 @@ final class RecoveryChecker {
                 copy.lostConfigurationIndex = copy.status.configurationIndex();
             }
             group.isCutOff = group.lacksMajority(survivors::contains);
-            if (isSound(group) && !survivingMembers(group).isEmpty()) {
+            if (isSound(group) && survivingMembers(group).stream().anyMatch(RecoveryChecker::hasMoreThanId)) {
                 awaited.add(group);
             }
             run.count(
@@ -69,6 +69,12 @@ final class RecoveryChecker {
 
     private static boolean isSound(GroupHistory group) {
         return !group.isDeleted && group.logs.size() == 1 && !group.hasUnrecordedLoss;
+    }
+
+    /** After a restart, a copy with only the id of its log does not know that as committed, and counts as empty. */
+    private static boolean hasMoreThanId(GroupCopy copy) {
+        return copy.status.lastIndex() > copy.status.firstIndex()
+                || copy.status.configurationIndex() != copy.status.lastIndex();
     }
 
     private static boolean hasMissedMove(GroupCopy copy) {
