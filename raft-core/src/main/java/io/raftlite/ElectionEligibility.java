@@ -75,7 +75,7 @@ final class ElectionEligibility {
         }
         long recorded = configuration.incarnationOf(server.self());
         return recorded == server.config().incarnation()
-                || (recorded == 0 && (!server.config().joined() || configuration.recoveries() > 0));
+                || (recorded == 0 && (!server.founding().isSuccessor() || configuration.recoveries() > 0));
     }
 
     /**
@@ -98,7 +98,7 @@ final class ElectionEligibility {
                 && lastLog.index() <= server.log().base().index()) {
             return false;
         }
-        return !server.config().joined()
+        return !server.founding().isSuccessor()
                 || candidate
                         .handshake()
                         .map(sender ->

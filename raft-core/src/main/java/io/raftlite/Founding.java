@@ -37,6 +37,7 @@ package io.raftlite;
 final class Founding {
     private final Server server;
     private boolean isAllowed = true;
+    private boolean isWiped;
 
     Founding(Server server) {
         this.server = server;
@@ -45,6 +46,7 @@ final class Founding {
     Founding copy(Server copyOfServer) {
         Founding copy = new Founding(copyOfServer);
         copy.isAllowed = isAllowed;
+        copy.isWiped = isWiped;
         return copy;
     }
 
@@ -53,9 +55,19 @@ final class Founding {
         isAllowed = allowed;
     }
 
+    /** See {@link Raft#markWiped}. */
+    void markWiped() {
+        isWiped = true;
+    }
+
+    /** Returns whether a member with this id and without a recorded incarnation is an earlier server than this one. */
+    boolean isSuccessor() {
+        return isWiped || server.config().joined();
+    }
+
     /** Returns whether this server may take part in the first election of a log. */
     boolean isAllowed() {
-        return isAllowed && !server.config().joined();
+        return isAllowed && !isSuccessor();
     }
 
     /** Returns the id of this server's log; {@link LogId#NONE} until it knows that one is committed. */

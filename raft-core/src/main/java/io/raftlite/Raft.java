@@ -88,6 +88,14 @@ public final class Raft {
     }
 
     /**
+     * Records that a member knows this founding member with another disk. From now on it founds nothing, and votes like a server
+     * that has joined: not for a candidate that lags so far that it takes this disk for the lost one.
+     */
+    public void markWiped() {
+        server.founding().markWiped();
+    }
+
+    /**
      * Writes the commit index now. Otherwise it is written with the next entry, so a server that restarts without a leader does not
      * apply its last entries.
      */

@@ -144,7 +144,10 @@ final class Server {
         long now = now();
         envelopes.hash(hash);
         hash.add(term).add(votedFor).add(loadId).add(lastWriteNanos).add(eligibility.isParked());
-        hash.add(priorityLimit).add(founding.isAllowed()).add(loads.size());
+        hash.add(priorityLimit)
+                .add(founding.isAllowed())
+                .add(founding.isSuccessor())
+                .add(loads.size());
         loads.forEach(load -> hash.add(load.id()).add(load.from()));
         hash.add(results.size());
         configurations.hash(hash);

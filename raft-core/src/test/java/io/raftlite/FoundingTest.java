@@ -204,6 +204,16 @@ class FoundingTest {
     }
 
     @Test
+    void a_founder_that_was_called_wiped_does_not_vote_for_a_candidate_that_has_not_recorded_it() {
+        TestServer wiped = founder();
+        wiped.raft.markWiped();
+
+        assertThat(campaigns(wiped.copy())).isFalse();
+        assertThat(grants(wiped.copy(), from(B, 0, 0), EntryId.ZERO)).isFalse();
+        assertThat(grants(wiped.copy(), from(B, OLD_LOG, 0), new EntryId(4, 1))).isFalse();
+    }
+
+    @Test
     void a_server_that_has_joined_votes_only_for_a_candidate_that_has_its_incarnation() {
         TestServer empty = joiner(SnapshotMeta.birth(Configuration.EMPTY));
 

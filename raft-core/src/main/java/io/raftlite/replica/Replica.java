@@ -230,6 +230,11 @@ public final class Replica {
         calls.run(() -> raft.limitCache(bytes));
     }
 
+    /** See {@link Raft#markWiped}. */
+    public void markWiped() {
+        calls.run(raft::markWiped);
+    }
+
     /** See {@link Raft#persistCommitIndex}. */
     public void persistCommitIndex() {
         calls.run(raft::persistCommitIndex);

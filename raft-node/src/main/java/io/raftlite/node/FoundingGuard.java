@@ -76,7 +76,10 @@ final class FoundingGuard {
     }
 
     private void update(Replica replica) {
-        replica.allowFounding(isPermitted && !isWiped);
+        replica.allowFounding(isPermitted);
+        if (isWiped) {
+            replica.markWiped();
+        }
     }
 
     /** Returns whether this is a founder that has seen nothing of a log but no-ops, if any. */
