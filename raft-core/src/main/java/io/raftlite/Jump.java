@@ -59,8 +59,7 @@ record Jump(EntryId announcement, long index) {
 
     /** Returns the no-op that follows the snapshot of a jump, in place of a repetition of this term. */
     static Entry movedRepetition(SnapshotMeta target, long term) {
-        EntryId id = new EntryId(target.index() + 1, term);
-        return Entry.of(id, target.timeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0));
+        return Entry.noOp(new EntryId(target.index() + 1, term), target.timeMillis());
     }
 
     /** Returns the no-op that announces or repeats this jump. Its payload is three u64: the announcement's index and term, and the target's index. */

@@ -8,7 +8,6 @@ import io.raftlite.Message.InstallSnapshot;
 import io.raftlite.Message.InstallSnapshotResponse;
 import io.raftlite.Message.ReadIndexRequest;
 import io.raftlite.Message.TimeoutNow;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,6 +29,7 @@ final class Leader extends Role {
     private final ReadQueue reads;
     private final ReadConfirmation confirmation;
     private final ProposalWindow proposals;
+    private final JumpCoordinator jumps;
 
     /** The index of the first entry of this term that stays in the log; a repetition of a {@link Jump} does not. */
     private final long noOpIndex;
@@ -59,6 +59,7 @@ final class Leader extends Role {
         this.membership = membership();
         this.transfer = new LeadershipTransfer(server);
         this.proposals = new ProposalWindow(server);
+        this.jumps = new JumpCoordinator(server);
         this.replication = new Replication(server, reads, noOpIndex);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
     }
@@ -68,6 +69,7 @@ final class Leader extends Role {
         this.transfer = other.transfer.copy(server);
         this.reads = other.reads.copy();
         this.proposals = other.proposals.copy(server);
+        this.jumps = new JumpCoordinator(server);
         this.replication = other.replication.copy(server, reads);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
         this.noOpIndex = other.noOpIndex;
@@ -140,28 +142,13 @@ final class Leader extends Role {
         for (NodeId voter : voters.keySet()) {
             replication.find(voter).ifPresent(peer -> peer.voted(sinceNanos));
         }
-        Jump unfinished = server.jump();
-        if (unfinished != null) {
-            // The time stays the same, like everything else that the snapshots of all servers must have in common.
-            server.append(unfinished.toEntry(server.nextId(), server.log().lastTimeMillis()));
-        } else if (server.recovery().isInProgress()) {
-            announceJump(server.recovery().jumpIndex());
-        } else {
+        if (!jumps.begin(logTimeMillis())) {
             membership.appendLogId(voters);
             while (server.log().lastIndex() < Math.max(noOpIndex, server.unusedUpTo())) {
-                appendNoOp();
+                server.append(Entry.noOp(server.nextId(), logTimeMillis()));
             }
         }
         heartbeat(sinceNanos);
-    }
-
-    private void appendNoOp() {
-        server.append(Entry.of(server.nextId(), logTimeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0)));
-    }
-
-    private void announceJump(long index) {
-        EntryId id = server.nextId();
-        server.append(new Jump(id, Math.max(index, id.index() + Jump.MIN_ENTRIES)).toEntry(id, logTimeMillis()));
     }
 
     @Override
@@ -171,25 +158,12 @@ final class Leader extends Role {
         }
         sinceTimeMillis += Math.max(0, timeMillis - logTimeMillis());
         server.track(request, server.nextId(), 1);
-        if (index > server.nextId().index()) {
-            announceJump(index);
-        } else {
-            appendNoOp();
-        }
+        jumps.continueAbove(index, logTimeMillis());
     }
 
     @Override
     void jumped() {
-        if (!server.recovery().isInProgress()) {
-            if (server.log().lastIndex() == server.log().base().index()) {
-                appendNoOp();
-            }
-        } else if (server.log().base().term() == server.term()) {
-            membership.appendRecovered();
-        } else {
-            // That jump may be from before the recovery, and then the lost members have used the indexes after it.
-            announceJump(server.recovery().jumpIndex());
-        }
+        jumps.finish(membership, logTimeMillis());
     }
 
     @Override

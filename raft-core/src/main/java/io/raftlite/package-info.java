@@ -46,7 +46,8 @@
  *   Snapshots     {@link SnapshotTracker}; {@link Replication} offers them to peers
  *   Leadership    {@link ElectionEligibility}, {@link LeadershipTransfer}, {@link LeaderChallenge}
  *   Identity      {@link Founding}, {@link Handshake} and {@link LogId} keep wiped disks and other logs out
- *   Disasters     {@link Recovery} elects the most complete survivor; {@link Jump} skips the indexes of a lost log
+ *   Disasters     {@link Recovery} elects the most complete survivor; {@link Jump} skips the indexes of a lost log,
+ *                 led by a {@link JumpCoordinator}
  *   Idle groups   {@link Quiescence}
  * </pre>
  */

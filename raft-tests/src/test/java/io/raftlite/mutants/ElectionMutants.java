@@ -80,8 +80,8 @@ final class ElectionMutants {
                 explored(
                         "a new leader appends nothing",
                         "Leader.java",
-                        "server.append(Entry.of(server.nextId(), logTimeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0)));",
-                        "",
+                        "Math.max(noOpIndex, server.unusedUpTo())",
+                        "server.unusedUpTo()",
                         "no-op"));
     }
 }

@@ -111,7 +111,7 @@ final class LogMutants {
                         "order of commands"),
                 simulated(
                         "a new leader ignores an unfinished jump",
-                        "Leader.java",
+                        "JumpCoordinator.java",
                         "if (unfinished != null) {",
                         "if (false) {",
                         "no command in the gap"),
