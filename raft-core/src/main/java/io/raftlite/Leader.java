@@ -59,8 +59,8 @@ final class Leader extends Role {
         this.membership = membership();
         this.transfer = new LeadershipTransfer(server);
         this.proposals = new ProposalWindow(server);
-        this.jumps = new JumpCoordinator(server);
         this.replication = new Replication(server, reads, noOpIndex);
+        this.jumps = new JumpCoordinator(server, replication);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
     }
 
@@ -69,8 +69,8 @@ final class Leader extends Role {
         this.transfer = other.transfer.copy(server);
         this.reads = other.reads.copy();
         this.proposals = other.proposals.copy(server);
-        this.jumps = new JumpCoordinator(server);
         this.replication = other.replication.copy(server, reads);
+        this.jumps = other.jumps.copy(server, replication);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
         this.noOpIndex = other.noOpIndex;
         this.sinceNanos = other.sinceNanos;
@@ -108,6 +108,7 @@ final class Leader extends Role {
         replication.hash(hash, now);
         reads.hash(hash);
         transfer.hash(hash, now);
+        jumps.hash(hash, now);
     }
 
     @Override
@@ -170,7 +171,7 @@ final class Leader extends Role {
     long deadlineNanos() {
         long now = server.now();
         long quorumDeadline = now + server.electionTimeoutNanos() - quorumContactAgeNanos(now);
-        long deadline = Math.min(heartbeatDeadlineNanos, quorumDeadline);
+        long deadline = Math.min(Math.min(heartbeatDeadlineNanos, quorumDeadline), jumps.deadlineNanos());
         return Math.min(deadline, Math.min(diskStallNanos(), transfer.deadlineNanos()));
     }
 
@@ -220,6 +221,10 @@ final class Leader extends Role {
         } else if (now >= diskStallNanos()) {
             replication.bestSuccessor().ifPresent(transfer::sendTimeoutNow);
             server.becomeFollower(server.term(), NodeId.NONE, "the disk has not finished a write for too long");
+        } else if (now >= jumps.deadlineNanos()) {
+            replication.bestSuccessor(jumps::hasJumped).ifPresent(transfer::sendTimeoutNow);
+            server.becomeFollower(
+                    server.term(), NodeId.NONE, "a majority has jumped, and its own snapshot is not written");
         } else if (membership.isLeaderRemoved()) {
             replication.bestSuccessor().ifPresent(transfer::sendTimeoutNow);
             server.becomeFollower(server.term(), NodeId.NONE, "it is not among the voters any more");
@@ -503,6 +508,7 @@ final class Leader extends Role {
                 peer.leased(response.envelope().nonce());
             }
             replication.applied(peer, response.appliedIndex());
+            jumps.peerApplied(server.now());
             peer.progress().onHeartbeatResponse(response.envelope().nonce(), response.matchIndex());
             server.quiescence().onHeartbeatResponse(response);
             quiesceIfPeersHave(server.now());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Makes the logs of the peers equal to the leader's: what to send them, and what their responses mean. Raft paper §5.3
@@ -121,10 +122,16 @@ final class Replication {
 
     /** Returns the reachable voter that has most of our log. */
     Optional<PeerState> bestSuccessor() {
+        return bestSuccessor(peer -> true);
+    }
+
+    /** Like {@link #bestSuccessor()}, among the peers that meet a condition. */
+    Optional<PeerState> bestSuccessor(Predicate<PeerState> condition) {
         long limit = server.electionTimeoutNanos();
         long now = server.now();
         return peers.values().stream()
                 .filter(peer -> server.configuration().isIncomingVoter(peer.id()) && peer.contactAgeNanos(now) < limit)
+                .filter(condition)
                 .max(Comparator.comparingLong(peer -> peer.progress().matchIndex()));
     }
 

@@ -3,6 +3,8 @@ package io.raftlite;
 import static io.raftlite.TestServer.A;
 import static io.raftlite.TestServer.B;
 import static io.raftlite.TestServer.C;
+import static io.raftlite.TestServer.D;
+import static io.raftlite.TestServer.E;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +13,9 @@ import io.raftlite.Message.AppendResponse;
 import io.raftlite.Message.InstallSnapshot;
 import io.raftlite.Message.VoteRequest;
 import io.raftlite.Message.VoteResponse;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class JumpTest {
@@ -121,6 +125,67 @@ class JumpTest {
         assertThat(leader.installed).extracting(SnapshotMeta::last).containsExactly(JUMP.target());
         assertThat(lastEntry(leader).id()).isEqualTo(new EntryId(TARGET + 1, 2));
         assertThat(leader.results).contains(new Ready.ReadConfirmed(1, TARGET + 1));
+    }
+
+    /** Returns a leader that has committed an announcement, and has not written its snapshot. */
+    private static TestServer jumping(int size) {
+        TestServer leader = TestServer.leader(size);
+        leader.raft.jump(1, TARGET, 0);
+        leader.endIteration();
+        leader.runUntilIdle(B, C, D, E);
+        return leader;
+    }
+
+    /** Lets time pass while all peers respond, and some report that they have jumped. */
+    private static void live(TestServer leader, Duration time, NodeId... jumped) {
+        for (long millis = 0; millis < time.toMillis() && leader.status().isLeader(); millis += 100) {
+            for (Message.Heartbeat heartbeat : leader.sent(Message.Heartbeat.class)) {
+                long applied = List.of(jumped).contains(heartbeat.envelope().to()) ? TARGET : 2;
+                leader.receive(new Message.HeartbeatResponse(
+                        leader.replyTo(heartbeat),
+                        heartbeat.term(),
+                        2,
+                        heartbeat.readSequence(),
+                        0,
+                        OptionalLong.of(applied)));
+            }
+            leader.advance(Duration.ofMillis(100));
+        }
+    }
+
+    @Test
+    void a_leader_without_its_snapshot_hands_over_to_one_of_a_majority_that_has_jumped() {
+        TestServer leader = jumping(5);
+
+        live(leader, Duration.ofSeconds(3), C, D, E);
+
+        assertThat(leader.status().isLeader()).isFalse();
+        assertThat(leader.sent(Message.TimeoutNow.class))
+                .extracting(order -> order.envelope().to())
+                .singleElement()
+                .isIn(C, D, E);
+    }
+
+    @Test
+    void a_leader_without_its_snapshot_keeps_serving_reads_while_no_majority_has_jumped() {
+        TestServer leader = jumping(3);
+
+        live(leader, Duration.ofSeconds(10), B);
+        leader.raft.read(2);
+        live(leader, Duration.ofSeconds(1), B);
+
+        assertThat(leader.results).contains(new Ready.ReadConfirmed(2, 2));
+    }
+
+    @Test
+    void a_leader_that_jumps_a_little_after_the_others_keeps_leading() {
+        TestServer leader = jumping(3);
+        live(leader, Duration.ofSeconds(1), B, C);
+
+        takeSnapshot(leader);
+        live(leader, Duration.ofSeconds(10), B, C);
+
+        assertThat(leader.status().isLeader()).isTrue();
     }
 
     @Test
