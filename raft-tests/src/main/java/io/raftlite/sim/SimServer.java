@@ -259,7 +259,7 @@ public final class SimServer {
     }
 
     /** Requests a jump of the log above {@code index} from this server. */
-    void jump(long index) {
+    public void jump(long index) {
         CompletableFuture<Applied> result = request();
         perform(process -> process.jump(index, 0, result), () -> id + " is to jump above index " + index, 19);
     }

@@ -121,6 +121,12 @@ final class LogMutants {
                         "jump == null ? index :",
                         "true ? index :",
                         "no command in the gap"),
+                scripted(
+                        "a jump forgets the term of its repetition",
+                        "Server.java",
+                        "if (replacesRepetition) {",
+                        "if (false) {",
+                        "election restriction, figure 8"),
                 simulated(
                         "sessions are no part of a snapshot",
                         "replica/Applier.java",

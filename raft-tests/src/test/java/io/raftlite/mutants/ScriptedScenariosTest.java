@@ -26,6 +26,11 @@ class ScriptedScenariosTest {
     }
 
     @Test
+    void a_follower_keeps_the_term_of_a_repetition_when_it_jumps() {
+        assertThat(JumpScenario.run()).isEmpty();
+    }
+
+    @Test
     void a_new_leader_continues_from_the_time_of_its_log() {
         assertThatNoException().isThrownBy(LogTimeScenario::run);
     }
