@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -109,11 +111,12 @@ final class BackupCommand extends Subcommand {
         RestorePlan plan = RestorePlanner.plan(isOfAllGroups ? set : set.only(root().group()), BackupSet::damage);
         Instant now = Instant.now();
         List<String> failed = plan.failedGroups();
+        SortedMap<String, Failure> failures = failures(plan);
         plan.choices().forEach((group, choice) -> {
             BackupSet.Item item = choice.item();
-            if (!failed.contains(group)) {
+            if (context.isJson() ? !failures.containsKey(group) : !failed.contains(group)) {
                 context.print(
-                        json(group, json(item.file().toString(), Optional.of(item.header()), "")),
+                        json(group, ExitCode.DONE, json(item.file().toString(), Optional.of(item.header()), "")),
                         (group.isEmpty() ? "" : group + ": ") + context.oneLine(item.describe(now))
                                 + ": a good backup");
             }
@@ -122,26 +125,40 @@ final class BackupCommand extends Subcommand {
         if (isOfAllGroups && !plan.hasManifest()) {
             context.note(NO_MANIFEST);
         }
-        for (RestorePlan.Problem problem : plan.problems()) {
-            if (context.isJson()) {
-                context.printJson(json(problem.group(), json("", Optional.empty(), problem.text())));
-            }
-            problem.print(context::note, now);
+        if (context.isJson()) {
+            failures.forEach((group, failure) -> context.printJson(
+                    json(group, failure.exitCode, json(failure.file, Optional.empty(), failure.problem))));
         }
+        plan.problems().forEach(problem -> problem.print(context::note, now));
         if (!plan.problems().isEmpty()) {
             context.note("error: " + plan.verdict());
-            return ExitCode.NEGATIVE_RESULT;
-        }
-        if (isOfAllGroups) {
+        } else if (!failures.isEmpty()) {
+            context.note("error: restore would take another backup in place of a bad one; see what is left out");
+        } else if (isOfAllGroups) {
             context.note(DisplayText.count(plan.choices().size(), "group") + " can be restored");
         }
-        return ExitCode.DONE;
+        return failures.values().stream().mapToInt(Failure::exitCode).max().orElse(ExitCode.DONE);
+    }
+
+    private record Failure(int exitCode, String file, String problem) {}
+
+    /** Returns what is wrong, by group. A bad file has the exit code that it has when it is checked alone. */
+    private static SortedMap<String, Failure> failures(RestorePlan plan) {
+        SortedMap<String, Failure> failures = new TreeMap<>();
+        for (BackupSet.Unreadable bad : plan.badFiles()) {
+            int exitCode = bad.isDamagedBackup() ? ExitCode.NEGATIVE_RESULT : ExitCode.USAGE;
+            failures.putIfAbsent(bad.group(), new Failure(exitCode, bad.file().toString(), bad.reason()));
+        }
+        for (RestorePlan.Problem problem : plan.problems()) {
+            failures.putIfAbsent(problem.group(), new Failure(ExitCode.NEGATIVE_RESULT, "", problem.text()));
+        }
+        return failures;
     }
 
     /** Returns the line of a group, as {@link AllGroups} prints it. */
-    private static JsonObject json(String group, JsonObject result) {
+    private static JsonObject json(String group, int exitCode, JsonObject result) {
         JsonObject json = Json.of("group", group);
-        json.addProperty("exitCode", Json.isTrue(result, "good") ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT);
+        json.addProperty("exitCode", exitCode);
         json.add("result", result);
         return json;
     }

@@ -58,8 +58,13 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
         }
     }
 
-    /** A backup or a manifest that is missing, or whose start is damaged. */
-    record Unreadable(String group, Path file, String reason) {}
+    /** A backup or a manifest that is missing or damaged. A set knows only of damage at the start of a file. */
+    record Unreadable(String group, Path file, String reason) {
+        /** Returns whether it is a backup that can be opened, so that only its content is wrong. */
+        boolean isDamagedBackup() {
+            return !Manifest.isManifest(file) && Files.isReadable(file);
+        }
+    }
 
     /** Reads directories, and files that the operator has chosen in them or elsewhere. */
     static BackupSet read(List<Path> paths) throws IOException {
@@ -77,6 +82,9 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
             if (!Files.isDirectory(path)) {
                 set.addNamed(path);
             }
+        }
+        if (set.manifests.isEmpty() && set.items.isEmpty() && set.unreadable.isEmpty()) {
+            throw new UsageException(paths.get(0) + " is a directory without backups", "give the path of a backup");
         }
         return set;
     }
@@ -130,7 +138,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
         return new Item(group, file, header, time, scheduled.isPresent());
     }
 
-    private static Optional<Instant> timeInName(Path file) {
+    static Optional<Instant> timeInName(Path file) {
         try {
             return Optional.of(TIME.parse(String.valueOf(file.getFileName()).replaceFirst(".*-", ""), Instant::from));
         } catch (DateTimeException otherName) {

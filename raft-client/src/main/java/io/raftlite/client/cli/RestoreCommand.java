@@ -73,11 +73,6 @@ final class RestoreCommand extends Subcommand {
     }
 
     private int restore(BackupSet set) throws IOException {
-        if (set.manifests().isEmpty()
-                && set.items().isEmpty()
-                && set.unreadable().isEmpty()) {
-            throw new UsageException(paths.get(0) + " is a directory without backups", "give the path of a backup");
-        }
         CommandContext context = context();
         if (!root().group().isEmpty()) {
             return restoreOne(set, root().group());
@@ -109,6 +104,16 @@ final class RestoreCommand extends Subcommand {
 
     private int restoreOne(BackupSet set, String group) throws IOException {
         RestorePlan plan = RestorePlanner.plan(set.only(group), BackupSet::damage);
+        if (plan.choices().isEmpty()
+                && !plan.badFiles().isEmpty()
+                && plan.badFiles().stream().allMatch(BackupSet.Unreadable::isDamagedBackup)) {
+            // A node refuses a damaged file with the same code.
+            BackupSet.Unreadable bad = plan.badFiles().get(0);
+            throw new RaftClientException.Refused(
+                    bad.file() + ": " + bad.reason() + "; nothing was done",
+                    "bad-backup",
+                    "add another backup to the command");
+        }
         plan.require(context(), partial);
         BackupSet.Item item = Objects.requireNonNull(plan.choices().get(group)).item();
         return restore(item.file(), Optional.of(item));

@@ -15,9 +15,15 @@ import java.util.stream.Stream;
  *
  * @param choices by group; with a problem, only {@code --partial} restores them
  * @param notes what was left out, and what else the operator should know
+ * @param badFiles the missing and damaged files that the restore would have used; an older backup may replace one
  * @param hasManifest whether a manifest has said which groups exist
  */
-record RestorePlan(SortedMap<String, Choice> choices, List<Problem> problems, List<String> notes, boolean hasManifest) {
+record RestorePlan(
+        SortedMap<String, Choice> choices,
+        List<Problem> problems,
+        List<String> notes,
+        List<BackupSet.Unreadable> badFiles,
+        boolean hasManifest) {
     /** The backup of one group. The kind and the nodes are empty if they are unknown. */
     record Choice(Item item, String kind, List<String> nodes) {}
 
@@ -75,7 +81,7 @@ record RestorePlan(SortedMap<String, Choice> choices, List<Problem> problems, Li
         fewer.remove(problem.group);
         List<Problem> more = new ArrayList<>(problems);
         more.add(problem);
-        return new RestorePlan(fewer, more, notes, hasManifest);
+        return new RestorePlan(fewer, more, notes, badFiles, hasManifest);
     }
 
     /** Returns the groups that have a problem. */

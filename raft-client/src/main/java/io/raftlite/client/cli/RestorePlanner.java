@@ -46,6 +46,7 @@ final class RestorePlanner {
     private final SortedMap<String, Choice> choices = new TreeMap<>();
     private final List<Problem> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
+    private final List<BackupSet.Unreadable> badFiles = new ArrayList<>();
 
     private RestorePlanner(BackupSet set, Function<Path, Optional<String>> damage) {
         this.set = set;
@@ -110,7 +111,7 @@ final class RestorePlanner {
             List<Manifest> newest =
                     candidates.stream().map(one -> one.manifests().newest()).toList();
             problems.add(new Problem("", Reason.AMBIGUOUS, text, NAME_ONE, List.of(), newest));
-            return new RestorePlan(choices, problems, notes, true);
+            return new RestorePlan(choices, problems, notes, badFiles, true);
         }
         Optional<SavedCluster> cluster = candidates.stream().findAny();
         clusters.stream()
@@ -137,7 +138,21 @@ final class RestorePlanner {
         }
         groups.forEach(group -> planGroup(group, cluster));
         checkWhole(cluster);
-        return new RestorePlan(choices, problems, notes, cluster.isPresent());
+        set.unreadable().stream().filter(this::isNeeded).forEach(badFiles::add);
+        return new RestorePlan(choices, problems, notes, badFiles, cluster.isPresent());
+    }
+
+    /** Returns whether the restore would have used a file. One without a header has no index, so the date in its name counts. */
+    private boolean isNeeded(BackupSet.Unreadable file) {
+        Choice choice = choices.get(file.group());
+        if (choice == null) {
+            return Manifest.isManifest(file.file())
+                    || problems.stream().anyMatch(problem -> problem.group().equals(file.group()));
+        }
+        return !set.named().contains(choice.item().file())
+                && BackupSet.timeInName(file.file())
+                        .filter(choice.item().time()::isBefore)
+                        .isPresent();
     }
 
     private List<SavedCluster> candidateClusters() {
@@ -288,6 +303,7 @@ final class RestorePlanner {
                 return;
             }
             notes.add("left out: " + item.file() + ": " + damaged.get());
+            badFiles.add(new BackupSet.Unreadable(group, item.file(), damaged.get()));
         }
         problems.add(new Problem(
                 group, Reason.DAMAGED, "its backups are damaged", "add another backup of it to the command"));

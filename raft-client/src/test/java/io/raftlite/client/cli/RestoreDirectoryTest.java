@@ -10,6 +10,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code restore} and {@code backup --verify} with directories of scheduled backups. */
 class RestoreDirectoryTest {
@@ -82,9 +84,43 @@ class RestoreDirectoryTest {
         String a = nodeWith("A", "accounts", 1);
         Files.writeString(Path.of(a, "groups-A-11.json"), "{");
 
-        assertThat(cli.run("backup", "--verify", a)).isEqualTo(ExitCode.NEGATIVE_RESULT);
+        assertThat(cli.run("backup", "--verify", a)).isEqualTo(ExitCode.USAGE);
 
         assertThat(cli.err()).contains("groups-A-11.json: it is damaged");
+    }
+
+    private static void cut(String file, long keptBytes) throws IOException {
+        Files.write(Path.of(file), Arrays.copyOf(Files.readAllBytes(Path.of(file)), (int) keptBytes));
+    }
+
+    @Test
+    void a_missing_file_and_a_damaged_one_have_the_exit_codes_of_release_1_2() throws IOException {
+        String saved = directory.toString();
+        assertThat(cli.run("backup", "--verify", saved)).as("empty").isEqualTo(ExitCode.USAGE);
+
+        Files.writeString(directory.resolve("groups.json"), "{\"groups\":[{\"name\":\"orders\"}]}");
+        assertThat(cli.run("backup", "--verify", saved, "-o", "json")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.out()).contains("{\"group\":\"orders\",\"exitCode\":2,");
+        assertThat(cli.run("--group", "orders", "restore", saved)).isEqualTo(ExitCode.USAGE);
+
+        String file = backup("orders.raft", "orders log=1 index=9");
+        cut(file, Files.size(Path.of(file)) - 1);
+        assertThat(cli.run("backup", "--verify", saved, "-o", "json")).isEqualTo(ExitCode.NEGATIVE_RESULT);
+        assertThat(cli.out()).contains("{\"group\":\"orders\",\"exitCode\":1,", "orders.raft");
+        assertThat(cli.run("--group", "orders", "restore", saved)).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_damaged_backup_fails_the_check_until_a_later_one_is_good(boolean hasHeader) throws IOException {
+        backup("orders/A-c-20260301T120000Z.raft", "c log=1 index=5");
+        String damaged = backup("orders/A-c-20260302T120000Z.raft", "c log=1 index=7");
+        cut(damaged, hasHeader ? Files.size(Path.of(damaged)) - 1 : 3);
+
+        assertThat(cli.run("backup", "--verify", directory.toString())).isEqualTo(ExitCode.NEGATIVE_RESULT);
+
+        backup("orders/A-c-20260303T120000Z.raft", "c log=1 index=9");
+        assertThat(cli.run("backup", "--verify", directory.toString())).isZero();
     }
 
     @Test
