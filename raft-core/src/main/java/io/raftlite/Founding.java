@@ -86,7 +86,7 @@ final class Founding {
         Handshake sender = envelope.handshake().orElse(null);
         return sender == null
                 || server.handshake(envelope.from(), committedId())
-                        .judge(sender)
+                        .judge(sender, server.log().base().index() + 1)
                         .allows(message);
     }
 

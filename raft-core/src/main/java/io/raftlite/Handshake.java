@@ -47,8 +47,17 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
                 incarnation, status.configuration().incarnationOf(peer), status.logId(), status.configurationIndex());
     }
 
-    /** Judges the requests of a sender. This handshake is the receiver's, for that sender. */
+    /** Like {@link #judge(Handshake, long)}, for a receiver whose log begins at index 1. */
     public Verdict judge(Handshake sender) {
+        return judge(sender, 1);
+    }
+
+    /**
+     * Judges the requests of a sender. This handshake is the receiver's, for that sender.
+     *
+     * @param firstIndex the receiver's {@link Status#firstIndex}; a new log may begin above 1, as after a backup
+     */
+    public Verdict judge(Handshake sender, long firstIndex) {
         boolean isSameLog = isSameLog(sender);
         if (!isSameLog && logId != LogId.NONE && sender.logId != LogId.NONE) {
             return Verdict.OTHER_LOG;
@@ -59,7 +68,7 @@ public record Handshake(long incarnation, long peerIncarnation, long logId, long
         // A sender with a newer configuration may have been removed and added again with its present incarnation since
         // our configuration. A higher index means newer only within one log. Founding says why it also counts if we
         // have nothing but an uncommitted first entry.
-        boolean hasOnlyId = logId == LogId.NONE && configurationIndex == 1;
+        boolean hasOnlyId = logId == LogId.NONE && configurationIndex == firstIndex;
         boolean isAhead = (isSameLog || hasOnlyId) && sender.configurationIndex > configurationIndex;
         if (peerIncarnation != 0 && peerIncarnation != sender.incarnation && !isAhead) {
             return Verdict.SENDER_WIPED;

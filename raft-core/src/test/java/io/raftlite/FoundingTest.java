@@ -193,6 +193,19 @@ class FoundingTest {
     }
 
     @Test
+    void an_uncommitted_id_binds_nobody_in_a_log_that_begins_above_index_1_either() {
+        SnapshotMeta backup = new SnapshotMeta(new EntryId(99, 99), 0, 0, INITIAL);
+        List<Entry> id = List.of(TestServer.entry(100, 100, founded(OLD_LOG)));
+        TestServer follower = TestServer.of(settings().build(), new HardState(100, NodeId.NONE), backup, id);
+        Envelope replaced = new Envelope(CLUSTER, B, A, 66, 0, 1);
+
+        follower.receive(new Heartbeat(replaced.with(new Handshake(66, 0, NEW_LOG, 100)), 109, 0, 0));
+        follower.receive(new Heartbeat(replaced.with(new Handshake(66, 0, OLD_LOG, 130)), 105, 140, 0));
+
+        assertThat(follower.status()).extracting(Status::term, Status::leader).containsExactly(105L, B);
+    }
+
+    @Test
     void a_founder_that_may_not_found_votes_only_for_a_candidate_with_a_log() {
         TestServer late = founder();
         late.raft.allowFounding(false);

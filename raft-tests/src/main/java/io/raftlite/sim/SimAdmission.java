@@ -56,7 +56,7 @@ final class SimAdmission {
                 open.merge(stream, envelope.handshake().get(), (old, own) -> holds(old, own, message) ? old : own);
         return () -> {
             if (Handshake.of(to.status(), to.incarnation(), from.id())
-                    .judge(sent)
+                    .judge(sent, to.status().firstIndex())
                     .allows(message)) {
                 return Optional.of(with(envelope.with(sent), message));
             }

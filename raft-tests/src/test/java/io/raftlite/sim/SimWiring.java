@@ -79,10 +79,10 @@ public final class SimWiring {
     public static void count(Executor background) {}
 
     /** Judges as usual, and shows the checker that the call of a peer has reached a node. */
-    public static Handshake.Verdict judge(Handshake receiver, Handshake sender) {
+    public static Handshake.Verdict judge(Handshake receiver, Handshake sender, long firstIndex) {
         if (SimJvm.current().host() instanceof LifecycleHost host) {
             host.called(receiver, sender);
         }
-        return receiver.judge(sender);
+        return receiver.judge(sender, firstIndex);
     }
 }

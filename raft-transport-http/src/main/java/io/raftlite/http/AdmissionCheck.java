@@ -169,7 +169,7 @@ final class AdmissionCheck {
     }
 
     private Handshake.Verdict verdict(WireHeaders headers) {
-        return self.handshake(boundIncarnation(headers)).judge(headers.handshake());
+        return self.judge(headers.handshake(), boundIncarnation(headers));
     }
 
     private long boundIncarnation(WireHeaders headers) {

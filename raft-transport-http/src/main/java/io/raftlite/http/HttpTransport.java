@@ -196,7 +196,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * Peers with another log are then refused, and an empty node founds no cluster while a peer has committed data.
      */
     public void log(Status status) {
-        self.logId(status.logId());
+        self.log(status.logId(), status.firstIndex());
         boolean isEmpty = status.configurationIndex() == 0 && status.lastIndex() < status.firstIndex();
         guard.log(isEmpty, status.lastIndex());
     }

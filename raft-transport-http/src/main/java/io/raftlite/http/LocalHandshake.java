@@ -20,6 +20,7 @@ final class LocalHandshake {
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
     private volatile long logId;
+    private volatile long firstIndex = 1;
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
     private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
     private final AtomicLong version = new AtomicLong();
@@ -66,10 +67,11 @@ final class LocalHandshake {
         return configuration == 0;
     }
 
-    /** Sets the committed id of this node's log. */
-    void logId(long id) {
-        if (id != logId) {
+    /** Sets the committed id of this node's log, and its first index, which matters only while there is no such id. */
+    void log(long id, long first) {
+        if (id != logId || (id == 0 && first != firstIndex)) {
             logId = id;
+            firstIndex = first;
             changed();
         }
     }
@@ -100,6 +102,11 @@ final class LocalHandshake {
     /** Returns this node's handshake for a peer that it knows with this incarnation. */
     Handshake handshake(long peerIncarnation) {
         return new Handshake(identity.incarnation(), peerIncarnation, logId, configuration);
+    }
+
+    /** Judges the requests of a sender that this node knows with this incarnation. */
+    Handshake.Verdict judge(Handshake sender, long peerIncarnation) {
+        return handshake(peerIncarnation).judge(sender, firstIndex);
     }
 
     /**

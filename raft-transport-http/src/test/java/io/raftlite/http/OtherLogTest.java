@@ -46,6 +46,10 @@ class OtherLogTest {
     }
 
     private static void has(TestNode node, long logId, long index) {
+        has(node, logId, index, 1);
+    }
+
+    private static void has(TestNode node, long logId, long index, long firstIndex) {
         node.transport().configuration(index, true);
         node.transport()
                 .log(new Status(
@@ -61,7 +65,7 @@ class OtherLogTest {
                         Configuration.EMPTY,
                         index,
                         EntryId.ZERO,
-                        1,
+                        firstIndex,
                         NodeId.NONE,
                         false,
                         0,
@@ -95,6 +99,19 @@ class OtherLogTest {
                 .endsWith("start them again")
                 .isEqualTo(refusal(c, a));
         assertThat(c.received).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stream", "link", "json"})
+    void a_node_with_only_the_id_of_a_log_that_begins_late_hears_a_replaced_founder(String wire)
+            throws InterruptedException {
+        start(wire);
+        has(c, 0, 10, 10);
+        has(a, 11, 20, 10);
+
+        a.send(heartbeat(a, c, 1));
+
+        assertThat(Await.next(c.received)).isInstanceOf(Message.Heartbeat.class);
     }
 
     private static Message.Heartbeat heartbeatOfLog(TestNode from, TestNode to, long logId, long bindsReceiver) {
