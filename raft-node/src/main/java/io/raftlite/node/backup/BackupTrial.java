@@ -1,6 +1,7 @@
 package io.raftlite.node.backup;
 
 import io.raftlite.RaftException;
+import io.raftlite.node.state.ApplierWait;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.replica.DatabaseStore.Replacement;
@@ -8,7 +9,6 @@ import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -17,8 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -141,24 +139,15 @@ public final class BackupTrial {
         return await(result);
     }
 
-    /** Polls, because an applier that is stopped by force drops its tasks. */
     private Optional<Throwable> await(CompletableFuture<Optional<Throwable>> result) throws IOException {
-        while (!isStopping.getAsBoolean()) {
-            try {
-                return result.get(1, TimeUnit.SECONDS);
-            } catch (TimeoutException notYet) {
-                // A large backup takes minutes.
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the thread was interrupted");
-            } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof RaftException.Rejected refused) {
-                    throw refused;
-                }
-                throw Backups.unchanged(new RaftException.NodeStopped("this member halts: " + failed.getCause()));
+        try {
+            return ApplierWait.await(result, isStopping).orElseThrow(BackupTrial::stopped);
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RaftException.Rejected refused) {
+                throw refused;
             }
+            throw Backups.unchanged(new RaftException.NodeStopped("this member halts: " + failed.getCause()));
         }
-        throw stopped();
     }
 
     private static IOException stopped() {

@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,21 +251,14 @@ public final class NodeDatabase {
         }));
     }
 
-    /** Waits for a copy. Polls, because an applier that is stopped by force drops its tasks. */
+    /** Waits for a copy. */
     private <T> T await(CompletableFuture<T> result) throws IOException {
-        while (!isClosing) {
-            try {
-                return result.get(1, TimeUnit.SECONDS);
-            } catch (TimeoutException notYet) {
-                // A large database takes minutes.
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the thread was interrupted");
-            } catch (ExecutionException failed) {
-                throw new IOException("cannot copy the database: " + failed.getCause(), failed.getCause());
-            }
+        try {
+            return ApplierWait.await(result, () -> isClosing)
+                    .orElseThrow(() -> new InterruptedIOException("the node is stopping"));
+        } catch (ExecutionException failed) {
+            throw new IOException("cannot copy the database: " + failed.getCause(), failed.getCause());
         }
-        throw new InterruptedIOException("the node is stopping");
     }
 
     /** Closes the database once the applier is free. The next start applies what is not committed by now. Idempotent. */
