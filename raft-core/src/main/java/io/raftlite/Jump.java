@@ -52,6 +52,11 @@ record Jump(EntryId announcement, long index) {
         return new Jump(new EntryId(in.getLong(), in.getLong()), in.getLong());
     }
 
+    /** Returns the jump with which a stored log ends; null if there is none. */
+    static @Nullable Jump of(RecoveredState log) {
+        return log.tail().isEmpty() ? null : of(log.tail().get(log.tail().size() - 1));
+    }
+
     /** Returns the last entry of the snapshot with which the log continues. */
     EntryId target() {
         return new EntryId(index, announcement.term());

@@ -46,6 +46,11 @@ public record RecoveredState(
         }
     }
 
+    /** Returns whether the log ends with the announcement of a jump; see {@link Raft#isJumping}. */
+    public boolean isJumping() {
+        return Jump.of(this) != null;
+    }
+
     /** Returns the state of a server that has never run, in a new cluster with the configuration {@code initial}. */
     public static RecoveredState fresh(Configuration initial) {
         return new RecoveredState(

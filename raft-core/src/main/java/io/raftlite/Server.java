@@ -65,9 +65,7 @@ final class Server {
         this.voting = new Voting(this);
         this.founding = new Founding(this);
         this.recovery = new Recovery(this);
-        this.jump = recovered.tail().isEmpty()
-                ? null
-                : Jump.of(recovered.tail().get(recovered.tail().size() - 1));
+        this.jump = Jump.of(recovered);
         this.eligibility = new ElectionEligibility(this);
         this.quiescence = new Quiescence(this);
         this.snapshots = new SnapshotTracker(this, recovered.base());

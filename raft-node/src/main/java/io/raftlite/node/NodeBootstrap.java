@@ -305,14 +305,9 @@ final class NodeBootstrap {
     /** Returns whether the only survivor of a recovery has a database with commands that no leader will ever send to its log. */
     private static boolean isDatabaseAhead(DataDirectory directory, NodeDatabase database) {
         RecoveredState log = directory.log().recovered();
-        // A database also runs ahead when the log jumps. The no-op that announces that has a payload, and the log
-        // follows by itself.
-        boolean isJumping = log.tail().stream()
-                .skip(Math.max(0, log.tail().size() - 1))
-                .anyMatch(last ->
-                        last.type() == Entry.Type.NO_OP && last.payload().hasRemaining());
+        // A database also runs ahead when the log jumps, and then the log follows by itself.
         return DirectoryRecovery.isPending(directory)
-                && !isJumping
+                && !log.isJumping()
                 && latest(log).members().size() == 1
                 && database.state().commitIndex() > log.lastIndex();
     }
