@@ -143,7 +143,7 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
         }
         long current = group.founders().values().stream()
                 .flatMap(port -> status(port, Catalog.NAME).stream())
-                .filter(report -> !report.text("version").startsWith("1.2."))
+                .filter(report -> !report.isBefore(1, 3))
                 .count();
         if (current <= group.founders().size() / 2) {
             throw new Rejected(

@@ -238,7 +238,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private boolean cannotJump(Member member) {
         return node.peers()
                 .tryStatus(member.address(), MAX_WAIT)
-                .filter(report -> report.text("version").matches("1\\.[012]\\..*"))
+                .filter(report -> report.isBefore(1, 3))
                 .isPresent();
     }
 

@@ -40,7 +40,7 @@ final class RestoreCapacity {
             return new Capacity(
                     report.number(RestorableMachine.LIMIT, Long.MAX_VALUE),
                     report.freeDiskBytes(),
-                    report.text("version").startsWith("1.1."));
+                    report.isBefore(1, 2));
         }
 
         void require(String name, long backupBytes, long stateBytes, long diskBytes) {

@@ -6,6 +6,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The response of another member to {@code GET /api/v1/status}.
@@ -20,6 +22,8 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
     /** The field that changes whenever the process, or one of its groups, starts. Release 1.1 does not send it. */
     public static final String START_ID = "startId";
 
+    private static final Pattern RELEASE = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})");
+
     /** Returns the number in a field, or {@code unknown}. */
     public long number(String field, long unknown) {
         return json.get(field) instanceof JsonPrimitive value && value.isNumber() ? value.getAsLong() : unknown;
@@ -28,6 +32,16 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
     /** Returns the text in a field; empty if there is none. */
     public String text(String field) {
         return json.get(field) instanceof JsonPrimitive value ? value.getAsString() : "";
+    }
+
+    /** Returns whether it runs a release before {@code major.minor}; false if it names none. */
+    public boolean isBefore(int major, int minor) {
+        Matcher release = RELEASE.matcher(text("version"));
+        if (!release.lookingAt()) {
+            return false;
+        }
+        int ownMajor = Integer.parseInt(release.group(1));
+        return ownMajor < major || (ownMajor == major && Integer.parseInt(release.group(2)) < minor);
     }
 
     /** Returns the free space on its disk, with what its trash would free; 0 if unknown. */
