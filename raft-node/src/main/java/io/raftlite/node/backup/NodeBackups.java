@@ -1,6 +1,8 @@
 package io.raftlite.node.backup;
 
+import com.google.gson.JsonObject;
 import io.raftlite.Member;
+import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.node.api.MachineReport;
@@ -25,8 +27,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -43,6 +47,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
 
     private final ServedNode node;
     private final Birth birth;
@@ -192,54 +197,71 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         boolean hasFiles = requireCompatible(file);
         long maxBytes = Files.size(file);
         long stateBytes = database.isPresent() ? 0 : stateBytes();
-        RestoreCapacity.require(node, restorable, maxBytes, stateBytes, (name, report) -> {
+        Map<NodeId, PeerReport> others = askOthers();
+        others.forEach((id, report) -> {
             if (hasFiles
                     && !report.json().isEmpty()
                     && !report.text(RestorableMachine.DATABASE).equals("true")) {
-                throw RestoreCapacity.refusal("the backup has the files of a database, and the member " + name
+                throw RestoreCapacity.refusal("the backup has the files of a database, and the member " + node.name(id)
                         + " runs a program without one; upgrade it, or remove it");
             }
         });
+        RestoreCapacity.require(node, restorable, others, maxBytes, stateBytes);
         // A member without a leader, or one that is catching up, would stop its machine for the trial in vain.
         Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
         trial.run(file);
         long exactBytes = Backup.contentBytes(file);
         Backup.Header header = Backup.header(file);
-        continueAbove(header, header.resumeTimeMillis(Instant.now()));
+        continueAbove(header, header.resumeTimeMillis(Instant.now()), () -> others);
         try (InputStream content = Backup.content(file)) {
             return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
         }
     }
 
+    /** Returns the status of each other member, which is empty if the member does not respond. Blocks. */
+    private Map<NodeId, PeerReport> askOthers() {
+        Status status = node.status();
+        Map<NodeId, PeerReport> reports = new TreeMap<>();
+        for (Member member : status.configuration().members()) {
+            if (!member.id().equals(status.self())) {
+                reports.put(
+                        member.id(),
+                        node.peers()
+                                .tryStatus(member.address(), STATUS_TIMEOUT)
+                                .orElseGet(() -> new PeerReport(member.address(), new JsonObject(), 0)));
+            }
+        }
+        return reports;
+    }
+
     /**
-     * Makes the log continue above the indexes of a backup from another log, and at {@code timeMillis} or later. Call it after all
-     * checks, and before the first command of the restore. Blocks.
+     * Makes the log continue above the indexes of a backup from another log; its time stays. Call it after all checks, and before
+     * the first command of the restore. Blocks.
      */
-    public void continueAbove(Backup.Header backup, long timeMillis) throws IOException {
+    public void continueAbove(Backup.Header backup) throws IOException {
+        continueAbove(backup, 0, this::askOthers);
+    }
+
+    private void continueAbove(Backup.Header backup, long timeMillis, Supplier<Map<NodeId, PeerReport>> others)
+            throws IOException {
         Status status = node.status();
         if (backup.logId() != 0 && backup.logId() == status.logId()) {
             return;
         }
-        Optional<Member> old = status.configuration().members().stream()
-                .filter(member -> !member.id().equals(status.self()) && cannotJump(member))
+        // A member that does not respond prevents no jump: it gets the leader's snapshot when it is back.
+        Optional<NodeId> old = others.get().entrySet().stream()
+                .filter(member -> member.getValue().isBefore(1, 3))
+                .map(Map.Entry::getKey)
                 .findFirst();
         if (old.isPresent()) {
             logger.warn(
                     "{} [STATE] restores a backup without raising index and log time above it, because a member runs a release"
                             + " before 1.3 member={}",
                     node.name(status.self()),
-                    node.name(old.get().id()));
+                    node.name(old.get()));
         } else {
             Backups.awaitPreparation(applicationCalls.jump(backup.resumeIndex(), timeMillis));
         }
-    }
-
-    /** A member that does not respond prevents no jump: it gets the leader's snapshot when it is back. */
-    private boolean cannotJump(Member member) {
-        return node.peers()
-                .tryStatus(member.address(), MAX_WAIT)
-                .filter(report -> report.isBefore(1, 3))
-                .isPresent();
     }
 
     /**
@@ -266,16 +288,25 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     }
 
     /**
-     * Sends content to {@link SelfRestoringMachine#replace} of every member, and returns the index of that call. Blocks.
+     * Sends content to {@link SelfRestoringMachine#replace} of every member, and returns the index of that call. The log
+     * {@linkplain #continueAbove(Backup.Header) continues above} the backup. Blocks.
      *
      * @param first a command of the machine, which precedes the chunks
      * @param check gets the name and the status of each other member before the first command, and may throw. The status is
      *     empty if the member does not respond
      * @throws IOException if nothing has changed; its cause is the exception of {@code replace}, if there was one
      */
-    public long send(InputStream content, long maxBytes, ByteBuffer first, BiConsumer<String, PeerReport> check)
+    public long send(
+            Backup.Header backup,
+            InputStream content,
+            long maxBytes,
+            ByteBuffer first,
+            BiConsumer<String, PeerReport> check)
             throws IOException {
-        RestoreCapacity.require(node, restorable, maxBytes, 0, check);
+        Map<NodeId, PeerReport> others = askOthers();
+        others.forEach((id, report) -> check.accept(node.name(id), report));
+        RestoreCapacity.require(node, restorable, others, maxBytes, 0);
+        continueAbove(backup, 0, () -> others);
         return new RestoreSender(this, this::awaitCompletion).restore(content, maxBytes, List.of(first));
     }
 

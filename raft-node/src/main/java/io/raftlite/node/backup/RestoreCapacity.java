@@ -1,18 +1,14 @@
 package io.raftlite.node.backup;
 
-import com.google.gson.JsonObject;
-import io.raftlite.Member;
+import io.raftlite.NodeId;
 import io.raftlite.RaftException;
-import io.raftlite.Status;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.storage.DiskUsage;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RestoreCapacity {
     private static final Logger logger = LoggerFactory.getLogger(RestoreCapacity.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** The spool has the backup once. The log, the latest snapshot and the next one have each chunk twice at most. */
     private static final int COPIES = 3;
@@ -63,45 +58,33 @@ final class RestoreCapacity {
     private RestoreCapacity() {}
 
     /**
-     * Checks the members one by one; blocks. One that does not respond prevents no restore: it may be the reason for it.
+     * Checks all members. One that does not respond prevents no restore: it may be the reason for it.
      * The uploaded file is on the disk already, and so is not counted.
      *
-     * @param check gets the name and the status of each other member, which is empty if it does not respond
+     * @param others the status of each other member, which is empty if it does not respond
      * @throws RaftException.Rejected if a member lacks the capacity
      */
     static void require(
-            ServedNode node,
-            RestorableMachine own,
-            long backupBytes,
-            long stateBytes,
-            BiConsumer<String, PeerReport> check) {
+            ServedNode node, RestorableMachine own, Map<NodeId, PeerReport> others, long backupBytes, long stateBytes) {
         // A new database is built beside the old one.
         long diskBytes = COPIES * backupBytes + (own.hasDatabase() ? backupBytes : own.copiesState() ? stateBytes : 0);
-        Status status = node.status();
-        for (Member member : status.configuration().members()) {
-            String name = node.name(member.id());
-            if (member.id().equals(status.self())) {
-                long freeBytes =
-                        node.resources().disk().map(DiskUsage::availableBytes).orElse(0L);
-                // The trial copies the state of every machine in memory, and deletes the copy before the restore
-                // begins.
-                new Capacity(own.limitBytes(), freeBytes, false)
-                        .require(name, backupBytes, stateBytes, Math.max(diskBytes, stateBytes));
-                continue;
-            }
-            Optional<PeerReport> report = node.peers().tryStatus(member.address(), TIMEOUT);
-            check.accept(name, report.orElseGet(() -> new PeerReport(member.address(), new JsonObject(), 0)));
-            if (report.isPresent()) {
-                Capacity.of(report.get()).require(name, backupBytes, stateBytes, diskBytes);
-            } else {
+        String self = node.name(node.status().self());
+        long freeBytes = node.resources().disk().map(DiskUsage::availableBytes).orElse(0L);
+        // The trial copies the state of every machine in memory, and deletes the copy before the restore begins.
+        new Capacity(own.limitBytes(), freeBytes, false)
+                .require(self, backupBytes, stateBytes, Math.max(diskBytes, stateBytes));
+        others.forEach((id, report) -> {
+            if (report.json().isEmpty()) {
                 logger.warn(
                         "{} [STATE] restores a backup although a member does not say how much it can hold member={}"
                                 + " bytes={}",
-                        node.name(status.self()),
-                        name,
+                        self,
+                        node.name(id),
                         backupBytes);
+            } else {
+                Capacity.of(report).require(node.name(id), backupBytes, stateBytes, diskBytes);
             }
-        }
+        });
     }
 
     static RaftException refusal(String reason) {

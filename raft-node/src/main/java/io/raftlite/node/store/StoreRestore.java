@@ -48,15 +48,17 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
             size = StoreReplacement.measure(content);
         }
         StoreCapacity capacity = machine.capacity();
-        // The time stays: a backup has no TTLs, and the keys that have one would expire early.
-        machine.backups().continueAbove(Backup.header(file), 0);
+        // The log time stays: a backup has no TTLs, and the keys that have one would expire early.
+        Backup.Header header = Backup.header(file);
         try (InputStream content = Backup.content(file)) {
             if (size.bytes() <= capacity.limitBytes() - capacity.heldBytes() && !capacity.isFull()) {
+                machine.backups().continueAbove(header);
                 return of(content, onlyIfEmpty ? Load::endIfEmpty : Load::endBesideLeases, loads);
             }
             long maxBytes = require(size, capacity, capacity.limitBytes());
             long index = machine.backups()
                     .send(
+                            header,
                             StoreReplacement.content(onlyIfEmpty, maxBytes, content),
                             StoreReplacement.HEADER_BYTES + Files.size(file),
                             StoreReplacement.announcement(),
