@@ -254,10 +254,16 @@ public record Backup(String clusterName, String origin, Snapshot content) {
         return new ChunkInput(data);
     }
 
-    /** Returns the size of the content of a verified file. */
+    /** Returns the size of the content of a verified file. It reads only the lengths of the chunks. */
     static long contentBytes(Path file) throws IOException {
-        try (InputStream content = content(file)) {
-            return content.transferTo(OutputStream.nullOutputStream());
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            readHeader(in);
+            long bytes = 0;
+            for (int length = in.readInt(); length > 0; length = in.readInt()) {
+                in.skipNBytes(length);
+                bytes += length;
+            }
+            return bytes;
         }
     }
 
