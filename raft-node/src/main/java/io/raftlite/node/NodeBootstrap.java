@@ -3,7 +3,6 @@ package io.raftlite.node;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
-import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.Member;
@@ -56,12 +55,16 @@ final class NodeBootstrap {
 
     private NodeBootstrap() {}
 
-    /** Returns the identity of an existing or a new node; a node that joins asks the cluster once. */
-    static Birth of(NodeConfig config, PeerApiClient peers) throws NodeException {
+    /**
+     * Returns the identity of an existing or a new node; a node that joins asks the cluster once.
+     *
+     * @param nodeData the data directory of the whole node, also if {@code config} is that of one of its groups
+     */
+    static Birth of(NodeConfig config, Path nodeData, PeerApiClient peers) throws NodeException {
         requireTokens(config);
         Optional<Birth> known = known(config);
         if (config.join().isPresent()) {
-            return known.isPresent() ? joined(config, peers, known.get()) : learn(config, peers);
+            return known.isPresent() ? joined(config, nodeData, peers, known.get()) : learn(config, peers);
         }
         return known.isPresent() ? own(config, known.get()) : configured(config);
     }
@@ -183,12 +186,10 @@ final class NodeBootstrap {
     }
 
     /** Returns the identity in the data, unless {@code --join} names a node of another cluster. */
-    private static Birth joined(NodeConfig config, PeerApiClient peers, Birth known) throws NodeException {
+    private static Birth joined(NodeConfig config, Path nodeData, PeerApiClient peers, Birth known)
+            throws NodeException {
         // The survivors of a recovery change their cluster one by one, and a lost contact may come back in the old one.
-        Path data = Addresses.groupAt(config.advertise()).isEmpty()
-                ? config.data()
-                : config.data().resolve("../..").normalize();
-        if (StagedPlan.existsIn(data) || isRecovered(config)) {
+        if (StagedPlan.existsIn(nodeData) || isRecovered(config)) {
             return known;
         }
         Optional<Birth> there = ask(config, peers);
@@ -437,12 +438,16 @@ final class NodeBootstrap {
      * of the cluster.
      */
     static String check(NodeConfig config) throws NodeException {
+        return check(config, config.data());
+    }
+
+    private static String check(NodeConfig config, Path nodeData) throws NodeException {
         NodeHost.requireFreePort(config);
         PeerApiClient peers;
         try (NodeSecurity files = NodeSecurity.of(config)) {
             peers = files.peers();
         }
-        Birth birth = of(config, peers);
+        Birth birth = of(config, nodeData, peers);
         if (config.inMemory()) {
             return birth.cluster();
         }
@@ -473,7 +478,7 @@ final class NodeBootstrap {
             throw NodeException.of(refused);
         }
         if (hasCatalog) {
-            var unused = check(config.inGroup(Catalog.NAME, member -> true));
+            var unused = check(config.inGroup(Catalog.NAME, member -> true), config.data());
         }
     }
 }

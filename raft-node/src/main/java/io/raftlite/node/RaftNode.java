@@ -293,7 +293,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         int commandVersion = machine.commandVersion();
         Birth birth = given.isPresent()
                 ? given.get().birth()
-                : NodeBootstrap.of(config, host.security().peers());
+                : NodeBootstrap.of(config, host.config().data(), host.security().peers());
         Optional<NodeDatabase> database = NodeBootstrap.database(host, config, machine);
         StateMachine driven = database.<StateMachine>map(NodeDatabase::state).orElse(machine);
         Optional<DataDirectory> directory = Optional.empty();
