@@ -212,42 +212,42 @@ final class GroupsExamination {
                 .toList();
     }
 
-    private Advice growth(Group group) {
-        Set<URI> members = group.members().stream().map(Groups.Node::url).collect(Collectors.toSet());
-        return catalog().filter(any -> !group.kind().isEmpty()).stream()
-                .flatMap(catalog -> catalog.members().stream())
-                .filter(node -> !members.contains(node.url()) && !lost.contains(node.url()))
-                .findFirst()
-                .map(node -> Advice.of(
-                        "add a voter: ",
-                        new MemberAdvice(group.name()).add(node.id(), node.url().toString())))
-                .orElse(Advice.of(newNode()));
-    }
-
     private void examineGroups() {
         record Fault(boolean isProblem, String what) {}
-        Map<Fault, Map<String, Advice>> faults = new LinkedHashMap<>();
+        Map<Fault, Map<Group, Advice>> faults = new LinkedHashMap<>();
         List<String> lostIds = lostIds();
+        Advice growth = Advice.of(newNode());
         surveys.forEach((group, survey) -> {
             Diagnosis.GroupContext many = new Diagnosis.GroupContext(
                     group.name(),
                     explained(group.name()),
                     lostIds,
-                    growth(group),
+                    growth,
                     group.move().isPresent());
             for (Finding finding : Diagnosis.of(survey.status(), survey.aggregator(), many)) {
                 faults.computeIfAbsent(new Fault(finding.isProblem(), finding.what()), same -> new LinkedHashMap<>())
-                        .put(group.name(), finding.both());
+                        .put(group, finding.both());
             }
         });
+        VoterPlacement placement = new VoterPlacement(groups.all(), lost);
         faults.forEach((fault, advice) -> findings.add(Finding.of(
                 fault.isProblem,
-                "in " + listed(List.copyOf(advice.keySet())) + ": " + fault.what,
-                advice.values().stream()
-                        .limit(NAMED_GROUPS)
-                        .distinct()
-                        .reduce((one, other) -> Advice.of(one, "; ", other))
-                        .orElseThrow())));
+                "in " + listed(advice.keySet().stream().map(Group::name).toList()) + ": " + fault.what,
+                combined(advice, growth, placement))));
+    }
+
+    /** Joins the advice for the groups with one fault. A group needs no new node for its {@code growth} if a running one can take it. */
+    private static Advice combined(Map<Group, Advice> advice, Advice growth, VoterPlacement placement) {
+        Map<Group, Advice> others = new LinkedHashMap<>(advice);
+        List<Group> placed = advice.keySet().stream()
+                .filter(group -> growth.equals(advice.get(group)) && placement.canPlace(group))
+                .toList();
+        placed.forEach(others::remove);
+        return Stream.concat(
+                        others.values().stream().limit(NAMED_GROUPS).distinct(),
+                        placed.isEmpty() ? Stream.empty() : Stream.of(placement.place(placed)))
+                .reduce((one, other) -> Advice.of(one, "; ", other))
+                .orElseThrow();
     }
 
     private Set<URI> explained(String group) {

@@ -30,6 +30,16 @@ record MemberAdvice(String group) {
                 ", which first shows what will be lost");
     }
 
+    /** Returns how to add a node to several groups. */
+    static Advice addTo(List<String> groups, String id, String url) {
+        if (groups.size() == 1) {
+            return new MemberAdvice(groups.get(0)).add(id, url);
+        }
+        return new Advice(
+                new MemberAdvice("NAME").add(id, url).forProgram() + " for each NAME of " + groups,
+                new MemberAdvice("").add(id, url).forShell() + " --groups " + String.join(",", groups));
+    }
+
     Advice list() {
         return advice("members()", "");
     }

@@ -46,7 +46,7 @@ class EmergenciesTest {
     private static final String BACKUPS = "backups/A backups/B backups/C backups/D backups/E";
     private static final String COMMAND = "  raft-client ";
 
-    private static final Pattern ADD_VOTER = Pattern.compile("add a voter: raft-client (.+? --url [^;\\s]+)");
+    private static final Pattern ADD_VOTER = Pattern.compile("raft-client ((?:--group \\S+ )?members add [^;\\n]+)");
 
     @TempDir
     Path directory;

@@ -1,5 +1,8 @@
 package io.raftlite.endtoend;
 
+import io.raftlite.client.Examination;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -307,6 +310,48 @@ class RecoverTest {
             }
             return logs.get(Catalog.NAME).commitHint() == logs.get(Catalog.NAME).lastIndex();
         });
+    }
+
+    @Test
+    @Tag("long")
+    void one_round_of_the_doctors_commands_gives_all_groups_their_voters_back() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        List<String> groups = List.of("g1", "g2", "g3", "g4", "g5", "g6");
+        for (String group : groups) {
+            create(group, "A,B,C");
+        }
+        stop("A,B");
+        recover("A", "B");
+        restart("C");
+        wipe("A");
+        wipe("B");
+        start("A,B");
+        awaitVoters("C", "_catalog", "A,B,C");
+        for (String group : groups) {
+            awaitVoters("C", group, "C");
+        }
+
+        List<String> commands = Pattern.compile("raft-client (members add [^;]+)")
+                .matcher(admin().examine().findings().stream()
+                        .map(Examination.Finding::adviceForShell)
+                        .collect(Collectors.joining(";")))
+                .results()
+                .map(command -> command.group(1))
+                .toList();
+        assertThat(commands).hasSize(2);
+        for (String command : commands) {
+            List<String> line = RealCluster.clientCommand();
+            line.addAll(List.of(("--timeout 50s -e " + addresses.get("C") + " " + command).split(" ", -1)));
+            try (RunningProcess client = RunningProcess.start(directory, line)) {
+                client.awaitExit(WAIT);
+                assertThat(client.exitCode()).as(client.text()).isZero();
+            }
+        }
+
+        for (String group : groups) {
+            awaitVoters("C", group, "A,B,C");
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import java.util.List;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
@@ -65,6 +66,9 @@ final class MembersCommand extends Subcommand {
                     @Nullable
                     String url,
             @Option(names = "--learner", description = "it receives entries, but does not vote") boolean learner,
+            @Option(names = "--groups", split = ",", paramLabel = "NAME", description = "add it to each of these groups")
+                    @Nullable
+                    List<String> groups,
             @Mixin ChangeOptions options)
             throws IOException {
         if (url == null && Endpoint.member(id).isEmpty()) {
@@ -74,8 +78,19 @@ final class MembersCommand extends Subcommand {
         }
         URI address = address(url == null ? id : url);
         String known = url == null ? address.toString() : id;
-        return execute(
-                "add", known, options, admin -> learner ? admin.addLearner(known, address) : admin.add(known, address));
+        Function<ClusterAdmin, Members> change =
+                admin -> learner ? admin.addLearner(known, address) : admin.add(known, address);
+        if (groups == null) {
+            return execute("add", known, options, change);
+        }
+        if (options.force || options.index != 0) {
+            throw new UsageException("--force and --index are for one group", "give --group NAME instead of --groups");
+        }
+        requireId(known);
+        return AllGroups.run(root().openWithoutGroup(), groups, AllGroups.CONCURRENCY, (group, context) -> {
+            context.print(change.apply(context.admin()), List.of("added " + known));
+            return ExitCode.DONE;
+        });
     }
 
     @Command(
