@@ -124,7 +124,10 @@ final class RestoreHandlers {
                     "another client has written to the store meanwhile, so nothing was restored; " + whose, members);
         }
         if (load.outcome() != Reply.Outcome.OK) {
-            return Problem.CONFLICT.response("another restore has started meanwhile; this one was canceled", members);
+            return Problem.CONFLICT.withHint(
+                    "repeat the restore",
+                    "another restore has started meanwhile, or a new leader has ended this one; it has changed nothing",
+                    members);
         }
         return new JsonBuilder()
                 .put("keys", load.keys())
