@@ -97,8 +97,18 @@ spec:
             - -c
             - |
               # The first three nodes found the cluster. Later ones join it, and join it again if they have left.
+              is_left_out() {
+                  members=$(RAFT_ENDPOINTS=http://raft-lite:5000 RAFT_GROUP=$1 raft-client members --timeout 1s 2>/dev/null) &&
+                      ! echo "$members" | grep -q "^$RAFT_ID "
+              }
               case $RAFT_ID in
-                  *-[0-2]) exec raft-node ;;
+                  *-[0-2])
+                      # On an empty volume, a founder joins too if the cluster has continued without it.
+                      if [ ! -d "${RAFT_DATA:?}" ] && { is_left_out "" || is_left_out _catalog; }; then
+                          touch /data/joined
+                      fi
+                      [ -f /data/joined ] || exec raft-node
+                      ;;
               esac
               unset RAFT_PEERS
               export RAFT_JOIN=http://raft-lite:5000

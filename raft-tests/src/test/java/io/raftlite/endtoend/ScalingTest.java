@@ -35,6 +35,10 @@ class ScalingTest {
     private final List<Integer> ports = FreePorts.find(FOUNDERS + 1);
     private final Map<Integer, RunningProcess> pods = new HashMap<>();
     private boolean hasGroups;
+
+    /** The pod to which the service leads. */
+    private int service;
+
     private String start;
     private String beforeStop;
 
@@ -87,7 +91,7 @@ class ScalingTest {
         if (script.equals(beforeStop)) {
             environment.put("RAFT_ENDPOINTS", url(pod));
         }
-        String here = script.replace("/data/", data + "/").replace("http://raft-lite:5000", url(0));
+        String here = script.replace("/data/", data + "/").replace("http://raft-lite:5000", url(service));
         return RunningProcess.start(directory, List.of("sh", "-c", here), environment);
     }
 
@@ -137,6 +141,31 @@ class ScalingTest {
             pods.put(FOUNDERS, run(start, FOUNDERS));
             awaitVoters(catalog, FOUNDERS + 1);
             assertThat(orders.members().all()).hasSize(FOUNDERS);
+        }
+    }
+
+    @Test
+    void founders_on_empty_volumes_join_a_cluster_that_was_recovered_without_them() throws Exception {
+        startPods();
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            awaitVoters(client.admin(), FOUNDERS + 1);
+        }
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            pods.get(pod).kill();
+            Files.move(directory.resolve("pod-" + pod), directory.resolve("lost-" + pod));
+        }
+        service = FOUNDERS;
+        RunningProcess recovery = run("raft-client -e " + url(service) + " recover --lost pod-0,pod-1,pod-2 --yes", 0);
+        assertThat(recovery.awaitExit(RunningProcess.LIMIT)).as(recovery.text()).isZero();
+        pods.get(service).kill();
+        pods.put(service, run(start, service));
+        RestartLoad.awaitReady(List.of(URI.create(url(service))));
+
+        pods.put(0, run(start, 0));
+        pods.put(1, run(start, 1));
+
+        try (RaftClient client = RaftClient.connect(url(service))) {
+            awaitVoters(client.admin(), 3);
         }
     }
 
