@@ -39,7 +39,7 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
 
     /** Judges a cluster by the status of its nodes alone. */
     public ClusterStatus(List<NodeStatus> nodes) {
-        this(Diagnosis.of(nodes, List.of(), List.of()));
+        this(Diagnosis.of(nodes, List.of(), List.of(), List.of()));
     }
 
     private ClusterStatus(ClusterStatus judged) {

@@ -48,6 +48,7 @@ final class Diagnosis {
             ClusterStatus status,
             List<StatusReport> reports,
             List<Member> members,
+            List<StatusReport> awaitingRestart,
             Optional<GroupContext> groupContext) {
         this.groupContext = groupContext;
         this.change = new MemberAdvice(groupContext
@@ -60,6 +61,18 @@ final class Diagnosis {
         this.reports = reports;
         this.members = members;
         examineQuorum();
+        if (!awaitingRestart.isEmpty()) {
+            // These nodes look lost or foreign until then, and the advice for that would give up their data.
+            findings.clear();
+            problem(
+                    "the recovery waits for the restart of "
+                            + awaitingRestart.stream()
+                                    .map(report -> report.ofNode().name())
+                                    .sorted()
+                                    .collect(Collectors.joining(", ")),
+                    "restart each with its usual flags, and keep its data directory");
+            return;
+        }
         if (status.nodes().stream().anyMatch(NodeStatus::reachable)) {
             // A refusal never ends by itself, and may mean that the node has the only copy of some data.
             status.nodes().stream()
@@ -77,10 +90,19 @@ final class Diagnosis {
      *
      * @param reports their status responses; empty if only their status is known
      * @param members the members of the newest configuration; empty if unknown
+     * @param awaitingRestart the status responses of the nodes that have yet to apply the plan of a recovery
      */
-    static ClusterStatus of(List<NodeStatus> nodes, List<StatusReport> reports, List<Member> members) {
+    static ClusterStatus of(
+            List<NodeStatus> nodes,
+            List<StatusReport> reports,
+            List<Member> members,
+            List<StatusReport> awaitingRestart) {
         Diagnosis diagnosis = new Diagnosis(
-                new ClusterStatus(nodes, Health.UNAVAILABLE, List.of()), reports, members, Optional.empty());
+                new ClusterStatus(nodes, Health.UNAVAILABLE, List.of()),
+                reports,
+                members,
+                awaitingRestart,
+                Optional.empty());
         return new ClusterStatus(nodes, diagnosis.health(), diagnosis.findings);
     }
 
@@ -93,6 +115,7 @@ final class Diagnosis {
                         new ClusterStatus(nodes, Health.UNAVAILABLE, List.of()),
                         reports,
                         aggregator.members(),
+                        aggregator.awaitingRestart(),
                         Optional.of(groupContext))
                 .findings;
     }
@@ -236,8 +259,15 @@ final class Diagnosis {
     private Advice recovery(List<NodeStatus> voters) {
         Stream<NodeStatus> learners =
                 status.nodes().stream().filter(node -> !node.voter() && !node.reachable() && !node.isVouchedFor());
-        Stream<String> ids = Stream.concat(voters.stream(), learners).map(NodeStatus::id);
-        return MemberAdvice.recover(Stream.concat(ids, groupContext.stream().flatMap(all -> all.lost.stream()))
+        List<NodeStatus> missing = Stream.concat(voters.stream(), learners).toList();
+        // A node that has only not opened this group runs, and a recovery refuses to call it lost.
+        List<NodeStatus> gone = missing.stream()
+                .filter(node -> UnreachableReason.of(node) != UnreachableReason.NOT_OPENED)
+                .toList();
+        List<String> lost = groupContext.map(GroupContext::lost).orElse(List.of());
+        Stream<String> ids =
+                (gone.isEmpty() && lost.isEmpty() ? missing : gone).stream().map(NodeStatus::id);
+        return MemberAdvice.recover(Stream.concat(ids, lost.stream())
                 .filter(id -> !id.isEmpty())
                 .distinct()
                 .sorted()

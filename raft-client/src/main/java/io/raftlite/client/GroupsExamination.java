@@ -18,7 +18,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Examines all groups. A fault of a node is one finding, whatever the number of its groups; so is one that several groups have. */
@@ -150,16 +149,17 @@ final class GroupsExamination {
                                 || member.isForeign()
                                 || UnreachableReason.of(member) == UnreachableReason.NOT_OPENED)
                 .isPresent();
+        // A replacement needs a majority.
+        boolean isServed =
+                ofNode.stream().allMatch(replica -> replica.group.health() != ClusterStatus.Health.UNAVAILABLE);
         if (lost.contains(node.url())) {
             problem(
                     Diagnosis.name(node) + " has lost its data, so the others refuse it" + effect,
-                    "stop it, and ",
-                    replacement(node));
+                    isServed
+                            ? Advice.of("stop it, and ", replacement(node))
+                            : "keep it running, and first do what is said about the groups without a leader");
         } else if (!runs) {
             lost.add(node.url());
-            // A replacement needs a majority.
-            boolean isServed =
-                    ofNode.stream().allMatch(replica -> replica.group.health() != ClusterStatus.Health.UNAVAILABLE);
             problem(
                     Diagnosis.name(node) + " does not respond: " + node.problem() + effect,
                     UnreachableReason.of(node).advice(),

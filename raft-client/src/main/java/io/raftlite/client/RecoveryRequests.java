@@ -6,13 +6,16 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Json;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Asks any survivor to plan a recovery, for {@link ClusterAdmin}. That node asks the others. */
 record RecoveryRequests(ClientContext cluster) {
+    private static final String UNKNOWN_NODE = "invalid-change";
 
     Recovery plan(Collection<String> lost) {
         return send(body(lost));
@@ -34,9 +37,33 @@ record RecoveryRequests(ClientContext cluster) {
         return body;
     }
 
+    /** A lost founder that is back on an empty disk knows only the other founders, so then the next node is asked. */
     private Recovery send(JsonObject body) {
+        List<URI> left = new ArrayList<>(cluster.endpoints().all());
+        // If none responds, the request itself reports why.
+        URI node = running(left).orElse(left.get(0));
+        while (true) {
+            left.remove(node);
+            Optional<URI> next;
+            try {
+                Recovery plan = send(node, body);
+                next = plan.survivors().isEmpty() ? running(left) : Optional.empty();
+                if (next.isEmpty()) {
+                    return plan;
+                }
+            } catch (Refused refusal) {
+                next = refusal.code().equals(UNKNOWN_NODE) ? running(left) : Optional.empty();
+                if (next.isEmpty()) {
+                    throw refusal;
+                }
+            }
+            node = next.get();
+        }
+    }
+
+    private Recovery send(URI node, JsonObject body) {
         try {
-            return recovery(cluster.call(survivor(), ClientRequest.post(ClientRequest.RECOVER, body)));
+            return recovery(cluster.call(node, ClientRequest.post(ClientRequest.RECOVER, body)));
         } catch (Refused refusal) {
             if (refusal.code().equals("no-such-path") || refusal.code().equals("group-required")) {
                 throw new Refused(
@@ -49,21 +76,18 @@ record RecoveryRequests(ClientContext cluster) {
     }
 
     /** Asks all endpoints at once, because most of them may be lost, and a plan takes too long to be tried at each. */
-    private URI survivor() {
-        CompletableFuture<URI> first = new CompletableFuture<>();
-        CompletableFuture<?>[] probes = cluster.endpoints().all().stream()
+    private Optional<URI> running(List<URI> nodes) {
+        CompletableFuture<Optional<URI>> first = new CompletableFuture<>();
+        CompletableFuture<?>[] probes = nodes.stream()
                 .map(node -> cluster.caller()
                         .get(node, "/livez", cluster.timeout())
                         .thenAccept(response -> {
                             if (response.isSuccess()) {
-                                first.complete(node);
+                                first.complete(Optional.of(node));
                             }
                         }))
                 .toArray(CompletableFuture<?>[]::new);
-        // If none responds, the request itself reports why.
-        var unused = CompletableFuture.allOf(probes)
-                .whenComplete((done, failure) ->
-                        first.complete(cluster.endpoints().all().get(0)));
+        var unused = CompletableFuture.allOf(probes).whenComplete((done, failure) -> first.complete(Optional.empty()));
         return ClientContext.await(first);
     }
 

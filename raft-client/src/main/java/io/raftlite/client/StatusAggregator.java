@@ -81,6 +81,11 @@ final class StatusAggregator {
         return reports;
     }
 
+    /** Returns the nodes that have stored the plan of a recovery, and still run as the old cluster. */
+    List<StatusReport> awaitingRestart() {
+        return all.stream().filter(report -> report.is("awaitsRestart")).toList();
+    }
+
     List<Member> members() {
         return newest.map(StatusReport::members).orElse(List.of());
     }
@@ -93,7 +98,7 @@ final class StatusAggregator {
      */
     ClusterStatus status(boolean isServed) {
         if (newest.isEmpty()) {
-            return Diagnosis.of(all.stream().map(StatusReport::status).toList(), reports, List.of());
+            return Diagnosis.of(all.stream().map(StatusReport::status).toList(), reports, List.of(), awaitingRestart());
         }
         StatusReport best = newest.get();
         List<NodeStatus> rows = new ArrayList<>();
@@ -111,7 +116,7 @@ final class StatusAggregator {
                 .map(report -> NodeStatus.unreachable(report.url(), foreign(report) + report.clusterId())
                         .known(report.id(), report.name(), false))
                 .forEach(rows::add);
-        return Diagnosis.of(rows, reports, members());
+        return Diagnosis.of(rows, reports, members(), awaitingRestart());
     }
 
     private String foreign(StatusReport node) {

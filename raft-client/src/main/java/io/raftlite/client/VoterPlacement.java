@@ -43,10 +43,12 @@ final class VoterPlacement {
     Advice place(List<Group> groups) {
         Map<Node, List<String>> chosen = new TreeMap<>(Comparator.comparing(Node::id));
         for (Group group : groups) {
-            candidates(group).stream().limit(group.members().size() == 1 ? 2 : 1).forEach(node -> {
-                chosen.computeIfAbsent(node, first -> new ArrayList<>()).add(group.name());
-                load.merge(node.url(), 1, Integer::sum);
-            });
+            candidates(group).stream()
+                    .limit(group.members().size() == 1 ? 2 : 1)
+                    .forEach(node -> {
+                        chosen.computeIfAbsent(node, first -> new ArrayList<>()).add(group.name());
+                        load.merge(node.url(), 1, Integer::sum);
+                    });
         }
         return chosen.entrySet().stream()
                 .map(choice -> MemberAdvice.addTo(

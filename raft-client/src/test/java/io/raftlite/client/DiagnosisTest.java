@@ -97,6 +97,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_node_that_has_only_not_opened_the_group_is_not_called_lost() {
+        StatusReport unopened =
+                StatusReport.unreachable(URI.create("http://C:1"), "this node has not started the group x");
+
+        assertThat(findings(node("B", "follower", ABC, ""), silent("A"), unopened))
+                .contains("planRecovery(List.of(\"A\"))");
+    }
+
+    @Test
     void one_that_is_silent_puts_the_quorum_at_risk() {
         assertThat(findings(node("A", "leader", ABC, ""), node("B", "follower", ABC, ""), silent("C")))
                 .contains("the quorum is at risk: 2 of 3 voters respond")

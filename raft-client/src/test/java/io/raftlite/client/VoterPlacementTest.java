@@ -38,8 +38,8 @@ class VoterPlacementTest {
 
     @Test
     void a_fixed_group_and_one_on_all_nodes_are_not_placed() {
-        List<Group> all =
-                List.of(group("fixed", "", "a"), group("all", "store", "a", "b"), group("_catalog", "_catalog", "a", "b"));
+        List<Group> all = List.of(
+                group("fixed", "", "a"), group("all", "store", "a", "b"), group("_catalog", "_catalog", "a", "b"));
 
         assertThat(all).noneMatch(new VoterPlacement(all, Set.of())::canPlace);
     }

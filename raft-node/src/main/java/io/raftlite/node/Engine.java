@@ -116,6 +116,14 @@ final class Engine implements ReplicaInternals {
     private boolean defersSnapshots;
     private volatile int sessions;
     private volatile boolean holdsElections;
+
+    /**
+     * Whether this member starts elections until the log is founded, although its node has priority 0. In a group that is created
+     * from a backup, only the member that has read the file can found the log.
+     */
+    private final boolean mustFound;
+
+    private volatile boolean hasFounded;
     private Configuration published = Configuration.EMPTY;
 
     Engine(
@@ -126,7 +134,8 @@ final class Engine implements ReplicaInternals {
             Optional<DataDirectory> directory,
             NodeStateMachine machine,
             Optional<NodeDatabase> database,
-            GroupLifecycle lifecycle) {
+            GroupLifecycle lifecycle,
+            boolean isFromBackup) {
         this.drain = host.drain();
         this.machine = machine;
         this.database = database;
@@ -163,6 +172,12 @@ final class Engine implements ReplicaInternals {
         SystemClock clock = new SystemClock();
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
+        this.mustFound = isFromBackup
+                && config.tuning().priority() == 0
+                && recovered.base().index() > 0
+                && recovered.base().configurationIndex() == 0
+                && recovered.base().configuration().recoveries() == 0
+                && directory.filter(DataDirectory::needsAllVotes).isEmpty();
         MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes)));
         this.snapshots = directory
@@ -220,7 +235,7 @@ final class Engine implements ReplicaInternals {
     }
 
     int priorityLimit() {
-        return holdsElections ? 0 : drain.priorityLimit();
+        return holdsElections || hasFounded ? 0 : drain.priorityLimit();
     }
 
     /** Keeps this member from starting elections, or ends that; it still votes. */
@@ -281,7 +296,7 @@ final class Engine implements ReplicaInternals {
                 .sleeps(quiesces)
                 .joined(birth.initial().members().isEmpty())
                 .leaseReads(config.tuning().leaseReads())
-                .priority(config.tuning().priority())
+                .priority(mustFound ? 1 : config.tuning().priority())
                 .snapshotBytes(config.tuning().snapshotBytes())
                 .maxCommandBytes(Calls.MAX_ENTRY_BYTES)
                 .logCacheBytes(cacheBytes)
@@ -302,6 +317,10 @@ final class Engine implements ReplicaInternals {
         }
         transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
         transport.log(status);
+        if (mustFound && !hasFounded && status.logId() != 0) {
+            hasFounded = true;
+            replica.limitPriority(priorityLimit());
+        }
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
             cacheBytes = share;

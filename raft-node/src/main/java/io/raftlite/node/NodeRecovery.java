@@ -25,6 +25,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.GroupsDirectory;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,6 +177,30 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         return staged.order(Addresses.groupAt(group.advertise()))
                 .filter(order -> order.retired().contains(cluster)
                         || (isUnconfirmed && order.cluster().equals(cluster)))
+                .isPresent();
+    }
+
+    /** Returns the addresses of the members that continue a group. The settings of a lost founder may name none of them. */
+    List<URI> survivors(NodeConfig group) {
+        return plan.order(Addresses.groupAt(group.advertise())).flatMap(GroupOrder::forced).stream()
+                .flatMap(forced -> forced.members().stream())
+                .map(member -> URI.create(member.address()))
+                .toList();
+    }
+
+    /** Returns whether the plan gives a running copy its new cluster at the next start. */
+    boolean awaitsRestart(NodeConfig config) {
+        StagedPlan staged = plan;
+        RecoverableGroup group = groups.get(Addresses.groupAt(config.advertise()));
+        if (group == null) {
+            return false;
+        }
+        long incarnation = group.directory().map(DataDirectory::incarnation).orElse(0L);
+        return staged.order(group.name())
+                .filter(order -> order.forcedOn(group.birth(), incarnation).isPresent()
+                        || (group.status().lastIndex() == 0
+                                && order.makesJoin(group.birth(), staged.lost())
+                                && groupId(group.name()).isEmpty()))
                 .isPresent();
     }
 

@@ -26,6 +26,7 @@ import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.calls.SerialTask;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.events.EventFeed;
@@ -57,6 +58,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -126,9 +128,11 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             StateMachine machine,
             Optional<NodeDatabase> database,
             int commandVersion,
-            boolean foundsAlone) {
+            Optional<NodeBootstrap.CatalogIdentity> given) {
         this.config = config;
-        this.foundsAlone = foundsAlone;
+        // The catalog decides who founds its groups.
+        this.foundsAlone =
+                given.isEmpty() && config.join().isEmpty() && config.members().size() == 1;
         this.refusals = new AccessDeniedLog(config.name());
         this.host = host;
         this.security = host.security();
@@ -143,7 +147,10 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 () -> directory.isPresent() && directory.get().log().isFull());
         this.machineReport = Optional.of(machine instanceof MachineReport report ? report : this.machine.restorable());
         this.completer = new FutureCompleter(host.callbacks());
-        this.engine = new Engine(host, config, budgets, birth, directory, this.machine, database, lifecycle);
+        boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
+                .isPresent();
+        this.engine =
+                new Engine(host, config, budgets, birth, directory, this.machine, database, lifecycle, isFromBackup);
         completer.setApplier(engine::applierThread);
         this.member = new LocalMember(
                 config.name(),
@@ -217,8 +224,9 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         everySecond("the check of restores", backups::isDue, backups::check);
         schedule.ifPresent(own -> host.scheduleBackups(lifecycle, () -> own.run(this, birth.cluster(), this::backup)));
         Optional<URI> contact = hasOwnMembers ? NodeBootstrap.contact(config, birth) : config.join();
-        MemberRegistration joining =
-                new MemberRegistration(member, contact, config.members().values());
+        List<URI> others = new ArrayList<>(host.recovery().survivors(config));
+        others.addAll(config.members().values());
+        MemberRegistration joining = new MemberRegistration(member, contact, others);
         SerialTask registration = everySecond(
                 "the check of its membership", () -> !lifecycle.isAsked() && joining.isDue(), joining::register);
         if (joining.isDue()) {
@@ -301,11 +309,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             directory = Optional.of(NodeBootstrap.open(host, config, birth, driven, database, given));
             birth = directory.get().birth();
         }
-        // The catalog decides who founds its groups.
-        boolean foundsAlone =
-                given.isEmpty() && config.join().isEmpty() && config.members().size() == 1;
-        RaftNode node =
-                new RaftNode(host, config, budgets, birth, directory, driven, database, commandVersion, foundsAlone);
+        RaftNode node = new RaftNode(host, config, budgets, birth, directory, driven, database, commandVersion, given);
         boolean isStarted = false;
         try {
             node.handler = new NodeHandler(node, config, node.engine, node.callContext, api -> web.apply(node, api));
@@ -659,6 +663,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 machineReport,
                 host.drain(),
                 host.recovery().coordinator()::routes,
+                host.recovery().awaitsRestart(config),
                 foundsAlone);
     }
 

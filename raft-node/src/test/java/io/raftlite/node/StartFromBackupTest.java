@@ -192,6 +192,22 @@ class StartFromBackupTest {
     }
 
     @Test
+    void a_node_with_priority_0_founds_the_group_whose_backup_it_has_read() throws Exception {
+        Path file = backup("five", Sum.number(5).array());
+        try (RaftGroups reader = RaftGroups.builder(founder("A").priority(0).build())
+                        .kind("sum", name -> new Sum())
+                        .start();
+                RaftGroups other = RaftGroups.builder(founder("B").build())
+                        .kind("sum", name -> new Sum())
+                        .start()) {
+            assertThat(reader.create("g", "sum", Set.of(), file, Duration.ofMinutes(1)))
+                    .isTrue();
+
+            assertThat(add(other.find("g").orElseThrow(), 1)).isEqualTo(6);
+        }
+    }
+
+    @Test
     void a_member_that_is_wiped_later_does_not_serve_the_backup() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         NodeConfig wiped =

@@ -1,8 +1,5 @@
 package io.raftlite.endtoend;
 
-import io.raftlite.client.Examination;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +10,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.Recovery;
 import io.raftlite.node.NodeConfig;
@@ -33,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -232,6 +232,60 @@ class RecoverTest {
     }
 
     @Test
+    void lost_founders_on_empty_disks_join_a_survivor_that_their_settings_do_not_name() throws Exception {
+        found("A,B");
+        write("", "kept");
+        Map<String, URI> founders = new TreeMap<>(addresses);
+        addresses.put("C", URI.create("http://localhost:" + FreePorts.find(1).get(0)));
+        plain.put("C", RaftNode.start(joining("C", "A")));
+        awaitVoters("C", "", "A,B,C");
+        stop("A,B");
+        wipe("A");
+        wipe("B");
+        NodeConfig founder = NodeConfig.builder("raft", "A", founders)
+                .data(directory.resolve("A"))
+                .build();
+        plain.put("A", RaftNode.start(founder));
+        try (RaftClient unaware = RaftClient.connect(addresses.get("A").toString())) {
+            Recovery plan = unaware.admin().planRecovery(List.of("A", "B"));
+            assertThat(plan.survivors()).isEmpty();
+            assertThat(unaware.admin().recover(plan).staged()).isFalse();
+        }
+
+        assertThat(recover("A", "B").survivors()).containsExactly("C");
+        stop("A,C");
+        plain.put("C", RaftNode.start(joining("C", "A")));
+        plain.put("A", RaftNode.start(founder));
+
+        awaitVoters("C", "", "A,C");
+        assertValue("", "kept");
+    }
+
+    @Test
+    void the_doctor_asks_for_the_restarts_that_a_recovery_still_needs() throws Exception {
+        found("A,B,C,D");
+        write("", "kept");
+        catchUp("C", "");
+        catchUp("D", "");
+        stop("A,B");
+
+        recover("A", "B");
+        assertThat(admin().examine().findings())
+                .map(Examination.Finding::what)
+                .containsOnlyOnce("the recovery waits for the restart of C, D");
+        restart("C");
+
+        assertThat(admin().examine().findings())
+                .map(Examination.Finding::what)
+                .contains("the recovery waits for the restart of D")
+                .noneMatch(what -> what.contains("continue without") || what.contains("another cluster"));
+        restart("D");
+        assertValue("", "kept");
+        assertThat(admin().examine().findings())
+                .noneMatch(finding -> finding.what().contains("restart"));
+    }
+
+    @Test
     void lost_founders_on_empty_disks_join_whether_they_return_before_or_after_the_recovery() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -282,6 +336,9 @@ class RecoverTest {
         wipe("B");
         start("A,B");
 
+        await().atMost(WAIT).untilAsserted(() -> assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.what().contains("has lost its data"))
+                .noneMatch(finding -> finding.adviceForShell().contains("members replace")));
         assertThat(recover("A", "B").restart()).containsExactly("A", "B", "C");
         restart("A,B,C");
 

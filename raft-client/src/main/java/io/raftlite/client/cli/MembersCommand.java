@@ -1,6 +1,5 @@
 package io.raftlite.client.cli;
 
-import java.util.List;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
@@ -11,6 +10,7 @@ import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
@@ -66,7 +66,11 @@ final class MembersCommand extends Subcommand {
                     @Nullable
                     String url,
             @Option(names = "--learner", description = "it receives entries, but does not vote") boolean learner,
-            @Option(names = "--groups", split = ",", paramLabel = "NAME", description = "add it to each of these groups")
+            @Option(
+                            names = "--groups",
+                            split = ",",
+                            paramLabel = "NAME",
+                            description = "add it to each of these groups")
                     @Nullable
                     List<String> groups,
             @Mixin ChangeOptions options)

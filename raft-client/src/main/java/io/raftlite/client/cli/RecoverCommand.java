@@ -5,6 +5,7 @@ import io.raftlite.client.Recovery.Outcome;
 import io.raftlite.client.text.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,7 +42,10 @@ final class RecoverCommand extends Subcommand {
     private List<String> lines(Recovery plan) {
         List<String> lines = new ArrayList<>();
         lines.add("lost: " + list(plan.lost()) + "; survivors: " + list(plan.survivors()));
-        plan.groups().forEach(group -> lines.add(line(group)));
+        if (plan.survivors().isEmpty()) {
+            lines.add("The nodes that respond know no survivor. If one runs, repeat this with its address: -e URL");
+        }
+        plan.groups().forEach(group -> lines.add(line(group, plan.lost())));
         if (plan.groups().stream().anyMatch(group -> !group.members().isEmpty())) {
             lines.add("Afterwards the cluster tolerates "
                     + (plan.tolerates() == 0
@@ -65,7 +69,10 @@ final class RecoverCommand extends Subcommand {
         return lines;
     }
 
-    private static String line(Recovery.Group group) {
+    private static String line(Recovery.Group group, List<String> lost) {
+        // A lost node that responds has no data.
+        List<String> outdated =
+                group.outdated().stream().filter(node -> !lost.contains(node)).toList();
         String members = "; members " + list(group.members()) + part("; removes ", group.removed())
                 + part("; adds ", group.added());
         String outcome =
@@ -80,7 +87,7 @@ final class RecoverCommand extends Subcommand {
                     case DELETED -> "was deleted";
                 };
         return (group.group().isEmpty() ? "the cluster" : group.group()) + " " + outcome
-                + part("; outdated copy at ", group.outdated()) + (group.note().isEmpty() ? "" : ": " + group.note());
+                + part("; outdated copy at ", outdated) + (group.note().isEmpty() ? "" : ": " + group.note());
     }
 
     private static List<String> steps(Recovery.Group group, Recovery plan) {
@@ -93,18 +100,23 @@ final class RecoverCommand extends Subcommand {
                     "To bring " + name + " back, let your program start it on empty directories, and then:",
                     "  raft-client --group " + name + " restore FILE");
         }
-        List<String> nodes = plan.survivors().stream()
-                .limit(
-                        group.removed().isEmpty()
-                                ? DEFAULT_NODES
-                                : group.removed().size())
+        int former = group.removed().isEmpty() ? DEFAULT_NODES : group.removed().size();
+        // The lost nodes that need a restart are back on empty disks.
+        List<String> nodes = Stream.concat(plan.survivors().stream(), plan.restart().stream())
+                .distinct()
+                .limit(former)
                 .toList();
-        return List.of(
+        List<String> steps = new ArrayList<>(List.of(
                 "To bring " + name
                         + " back from a backup, after the restart (raft-client backup --verify DIR names the FILE):",
                 "  raft-client groups delete " + name + " --yes",
                 "  raft-client groups create " + name + " --kind " + group.kind() + " --on "
-                        + DisplayText.shellQuoted(String.join(",", nodes)) + " --restore FILE");
+                        + DisplayText.shellQuoted(String.join(",", nodes)) + " --restore FILE"));
+        if (nodes.size() < former) {
+            steps.add("That gives it " + nodes.size() + " of " + former
+                    + " members. If you can, start new nodes first, and add them to --on.");
+        }
+        return steps;
     }
 
     private static String part(String label, List<String> nodes) {

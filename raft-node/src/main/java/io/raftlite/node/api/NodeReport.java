@@ -30,6 +30,7 @@ import java.util.function.Supplier;
  * @param machine the state machine's part of the status, if it has one
  * @param drain that of the whole node
  * @param recovery creates the routes for a recovery of the whole node
+ * @param awaitsRestart whether it has stored the plan of a recovery, and applies it at its next start
  * @param foundsAlone whether its settings name no other member, so that it would found a cluster if its data were lost
  */
 public record NodeReport(
@@ -50,6 +51,7 @@ public record NodeReport(
         Optional<MachineReport> machine,
         DrainRoutes.Node drain,
         Function<ResponseContext, List<Route>> recovery,
+        boolean awaitsRestart,
         boolean foundsAlone) {
     /**
      * Who can use a node.

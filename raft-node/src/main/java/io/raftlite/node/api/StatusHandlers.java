@@ -81,6 +81,7 @@ public final class StatusHandlers {
                 .put("halted", report.halted())
                 .put("parked", status.parked())
                 .put("drained", report.drain().isDrained())
+                .put("awaitsRestart", report.awaitsRestart())
                 .put("foundsAlone", report.foundsAlone())
                 .put("unready", unreadyReason.isEmpty() ? null : unreadyReason)
                 .put("joint", status.configuration().isJoint())

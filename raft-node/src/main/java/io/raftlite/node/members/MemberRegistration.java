@@ -43,7 +43,7 @@ public final class MemberRegistration {
 
     /**
      * @param join any node of the cluster, if this one was started to join it
-     * @param configured the addresses of the members in the settings
+     * @param configured the addresses of the members in the settings, and in the plan of a recovery
      */
     public MemberRegistration(LocalMember node, Optional<URI> join, Collection<URI> configured) {
         this.node = node;

@@ -129,7 +129,9 @@ public final class RecoveryCoordinator {
             throw new IllegalArgumentException("name the lost nodes; " + FORM);
         }
         Plan plan = plan(lost);
-        if (!body.flag("confirm", false)) {
+        // This node may only not know the survivors, so the caller asks another one.
+        boolean hasSurvivor = !ids(plan.survey.reports().stream()).allMatch(plan.lost::contains);
+        if (!hasSurvivor || !body.flag("confirm", false)) {
             return describe(plan, false);
         }
         // The reports are not of one moment, so a group that moves meanwhile may seem to have no majority. Two surveys
