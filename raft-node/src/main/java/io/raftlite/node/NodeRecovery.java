@@ -24,6 +24,7 @@ import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.storage.OfflineGroups;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -305,7 +306,13 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
 
     private List<String> onDisk() {
         try {
-            return config.inMemory() ? List.of() : isPlain ? List.of("") : GroupsDirectory.names(config.data());
+            if (config.inMemory() || isPlain) {
+                return config.inMemory() ? List.of() : List.of("");
+            }
+            // A start that has failed may leave a directory without data, which must not block the plan of its group.
+            return GroupsDirectory.names(config.data()).stream()
+                    .filter(name -> !OfflineGroups.isUnused(GroupsDirectory.of(config.data(), name)))
+                    .toList();
         } catch (IOException failure) {
             throw new ProblemException(Problem.CONFLICT, "cannot list the groups in " + config.data() + ": " + failure);
         }

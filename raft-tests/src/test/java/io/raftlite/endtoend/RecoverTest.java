@@ -154,6 +154,7 @@ class RecoverTest {
         await().atMost(WAIT).untilAsserted(() -> {
             Configuration members = member(node, group).status().configuration();
             assertThat(members.voters())
+                    .as("the voters of %s", group)
                     .hasSameSizeAs(members.members())
                     .map(NodeId::value)
                     .containsExactly(voters.split(",", -1));
@@ -370,6 +371,19 @@ class RecoverTest {
     }
 
     @Test
+    void a_directory_that_a_failed_start_has_left_does_not_block_the_plan() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        create("orders", "A,B");
+        stop("A,B");
+        Files.createDirectory(directory.resolve("C/groups/orders"));
+
+        assertThat(admin().planRecovery(List.of("A", "B")).groups())
+                .map(group -> group.group() + " " + group.outcome())
+                .contains("orders LOST");
+    }
+
+    @Test
     @Tag("long")
     void one_round_of_the_doctors_commands_gives_all_groups_their_voters_back() throws Exception {
         hasGroups = true;
@@ -384,19 +398,13 @@ class RecoverTest {
         wipe("A");
         wipe("B");
         start("A,B");
-        awaitVoters("C", "_catalog", "A,B,C");
         for (String group : groups) {
             awaitVoters("C", group, "C");
         }
 
-        List<String> commands = Pattern.compile("raft-client (members add [^;]+)")
-                .matcher(admin().examine().findings().stream()
-                        .map(Examination.Finding::adviceForShell)
-                        .collect(Collectors.joining(";")))
-                .results()
-                .map(command -> command.group(1))
-                .toList();
-        assertThat(commands).hasSize(2);
+        // The doctor names a node once it has joined the catalog.
+        ClusterAdmin admin = admin();
+        List<String> commands = await().atMost(WAIT).until(() -> addCommands(admin), found -> found.size() == 2);
         for (String command : commands) {
             List<String> line = RealCluster.clientCommand();
             line.addAll(List.of(("--timeout 50s -e " + addresses.get("C") + " " + command).split(" ", -1)));
@@ -409,6 +417,16 @@ class RecoverTest {
         for (String group : groups) {
             awaitVoters("C", group, "A,B,C");
         }
+    }
+
+    private static List<String> addCommands(ClusterAdmin admin) {
+        return Pattern.compile("raft-client (members add [^;]+ --groups [^;]+)")
+                .matcher(admin.examine().findings().stream()
+                        .map(Examination.Finding::adviceForShell)
+                        .collect(Collectors.joining(";")))
+                .results()
+                .map(command -> command.group(1))
+                .toList();
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class OfflineGroups implements AutoCloseable {
     }
 
     /** Returns whether a directory is missing, or its creation was interrupted; a start would create it again. */
-    private static boolean isUnused(Path directory) {
+    public static boolean isUnused(Path directory) {
         if (!Files.isDirectory(directory) || Files.exists(directory.resolve(IdentityFile.NAME))) {
             return !Files.isDirectory(directory);
         }
