@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Compares the data of all members at the same index, without anything new in the log:
@@ -46,12 +47,23 @@ final class DataComparison {
                     .mapToLong(one -> one.appliedIndex - index)
                     .max()
                     .orElse(0);
-            boolean isTooFar = ahead > 0 && responses.stream().noneMatch(one -> one.digest.isKnown());
+            boolean isTooFar = isTooFar(nodes, responses, ahead > 0);
             if (attempt == ATTEMPTS || (passed <= 0 && !isTooFar)) {
                 return new DataCheck(index, comparable(responses));
             }
             ahead = passed > 0 ? ahead + 2 * passed + MARGIN : 0;
         }
+    }
+
+    /** Returns whether nothing can be compared, because members have not reached the index, and another attempt may help. */
+    private static boolean isTooFar(List<NodeStatus> nodes, List<DigestResponse> responses, boolean isAhead) {
+        if (responses.stream().filter(one -> one.digest.isKnown()).count() >= 2) {
+            return false;
+        }
+        return IntStream.range(0, nodes.size())
+                .filter(i -> !responses.get(i).digest.isKnown() && responses.get(i).appliedIndex > 0)
+                .anyMatch(i ->
+                        isAhead || responses.get(i).appliedIndex > nodes.get(i).appliedIndex());
     }
 
     private static List<DigestResponse> requestDigests(ClientContext cluster, List<NodeStatus> nodes, long index) {

@@ -104,6 +104,17 @@ class DataCheckTest {
     }
 
     @Test
+    void members_are_asked_again_if_only_one_has_reached_the_later_index_in_time() {
+        Response passed = new Response(200, "{\"index\":900,\"sha256\":null,\"appliedIndex\":950,\"version\":\"1.1\"}");
+        Response late = new Response(200, "{\"index\":900,\"sha256\":null,\"appliedIndex\":1099,\"version\":\"1.1\"}");
+        nodes.get(0).on(PATH, passed, digest("22", "1.1"), digest("33", "1.1"));
+        nodes.get(1).on(PATH, passed, late, digest("33", "1.1"));
+        nodes.get(2).on(PATH, passed, late, digest("33", "1.1"));
+
+        assertThat(client.admin().checkData().members()).hasSize(3).allMatch(Digest::isKnown);
+    }
+
+    @Test
     void members_that_advanced_meanwhile_are_asked_for_a_later_index() {
         Response passed = new Response(200, "{\"index\":900,\"sha256\":null,\"appliedIndex\":950,\"version\":\"1.1\"}");
         response(digest("11", "1.1"), digest("11", "1.1"), digest("33", "1.1"));
