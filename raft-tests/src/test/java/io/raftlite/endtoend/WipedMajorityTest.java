@@ -26,6 +26,9 @@ class WipedMajorityTest {
                         "its reason",
                         line -> line.contains("founds no cluster") && line.contains("recover the cluster"));
             }
+            // A node may learn that before it listens.
+            cluster.await("A to listen", () -> cluster.status("A").isPresent());
+            cluster.await("B to listen", () -> cluster.status("B").isPresent());
             assertThat(cluster.submit("A", "SET new=1").statusCode()).isEqualTo(503);
             assertThat(loss.number("A", "lastLogIndex")).isZero();
             assertThat(cluster.client("doctor").text())
