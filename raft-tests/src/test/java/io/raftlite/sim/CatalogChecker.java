@@ -108,6 +108,15 @@ final class CatalogChecker {
             if (group.isRunTime && group.createdIndex > log.latest.index()) {
                 checker.forgetName(group);
             }
+            if (group.isRunTime
+                    && log.latest
+                            .group(group.name)
+                            .filter(entry -> entry.id().equals(group.id) && !entry.isFounded())
+                            .isPresent()) {
+                // No survivor has the record of its founding, so the founders that start on empty disks found it.
+                group.isFounded = false;
+                group.mayHaveSecondLog |= group.copies.stream().anyMatch(copy -> copy.isFounder && !copy.isKept());
+            }
             if (group.isDeleted && group.deletedIndex > log.latest.index()) {
                 group.isDeleted = false;
                 group.isDeleteDone = false;

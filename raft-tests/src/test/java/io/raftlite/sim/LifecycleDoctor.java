@@ -65,7 +65,10 @@ final class LifecycleDoctor {
     /** Returns whether a group would need a recovery, or may have broken the rules of Raft. */
     boolean isBeyondRepair(GroupHistory group) {
         if (group == checker.root()) {
-            return group.lacksMajority(node -> run.host(node).isInstalled());
+            // A founder that is unbound in the first log may have founded the second one since.
+            boolean isReplaced = group.logs.size() > 1
+                    && group.copies.stream().noneMatch(copy -> copy.isKept() && copy.logId == group.firstLog());
+            return isReplaced || group.lacksMajority(node -> run.host(node).isInstalled());
         }
         return group.hasUnrecordedLoss
                 || group.logs.size() > 1

@@ -266,8 +266,9 @@ final class LifecycleRecovery {
                     .filter(id ->
                             !survivors.contains(NodeId.of(id)) && reply.text().contains(id + " does not respond"))
                     .forEach(calledLost::add);
-            calledLost.removeIf(id -> calledLost.size() > 1 && reply.text().contains(id + "' is not one of"));
-            return false;
+            calledLost.removeIf(id -> calledLost.size() > 1 && isUnknown(id, reply));
+            // Only nodes that had left the cluster are lost.
+            return !run.hasFaults() && calledLost.stream().allMatch(id -> isUnknown(id, reply));
         }
         reply.json().getAsJsonArray("restart").forEach(node -> staged.add(NodeId.of(node.getAsString())));
         boolean isComplete = true;
@@ -281,6 +282,10 @@ final class LifecycleRecovery {
             }
         }
         return isComplete;
+    }
+
+    private static boolean isUnknown(String node, SimHttp.Reply reply) {
+        return reply.text().contains(node + "' is not one of");
     }
 
     private void interrupt(LifecycleHost host) {
