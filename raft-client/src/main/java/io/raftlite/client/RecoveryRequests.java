@@ -1,24 +1,44 @@
 package io.raftlite.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Json;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Asks any survivor to plan a recovery, for {@link ClusterAdmin}. That node asks the others. */
+/**
+ * Asks the survivors to plan a recovery, for {@link ClusterAdmin}. Each asks the nodes that it knows. One that lags may not know a
+ * newer member with more data, and a lost founder on an empty disk knows only the other founders. So all endpoints are asked.
+ */
 record RecoveryRequests(ClientContext cluster) {
     private static final String UNKNOWN_NODE = "invalid-change";
 
+    /** Lost endpoints may be silent. A node waits as long for them. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Prefers the plan with the latest list of nodes, and then that with the most survivors. */
+    private static final Comparator<Recovery> COMPLETENESS = Comparator.<Recovery>comparingLong(
+                    plan -> ofNodes(plan, Recovery.Group::lastTerm))
+            .thenComparingLong(plan -> ofNodes(plan, Recovery.Group::lastIndex))
+            .thenComparingInt(plan -> plan.survivors().size());
+
+    private record Proposal(URI node, Recovery plan) {}
+
     Recovery plan(Collection<String> lost) {
-        return send(body(lost));
+        return bestOf(running(), lost).plan;
     }
 
     /** Names the plan, so that an attempt that a node executes late recovers nothing else. */
@@ -26,7 +46,8 @@ record RecoveryRequests(ClientContext cluster) {
         JsonObject body = body(plan.lost());
         body.addProperty("confirm", true);
         body.addProperty("plan", plan.plan());
-        return send(body);
+        List<URI> nodes = running();
+        return await(send(nodes.size() == 1 ? nodes.get(0) : bestOf(nodes, plan.lost()).node, body));
     }
 
     private static JsonObject body(Collection<String> lost) {
@@ -37,33 +58,45 @@ record RecoveryRequests(ClientContext cluster) {
         return body;
     }
 
-    /** A lost founder that is back on an empty disk knows only the other founders, so then the next node is asked. */
-    private Recovery send(JsonObject body) {
-        List<URI> left = new ArrayList<>(cluster.endpoints().all());
-        // If none responds, the request itself reports why.
-        URI node = running(left).orElse(left.get(0));
-        while (true) {
-            left.remove(node);
-            Optional<URI> next;
+    /** Any refusal counts, except that of a node that does not know a lost one. It may name a survivor that the others do not know. */
+    private Proposal bestOf(List<URI> nodes, Collection<String> lost) {
+        Map<URI, CompletableFuture<JsonObject>> responses = new LinkedHashMap<>();
+        nodes.forEach(node -> responses.put(node, send(node, body(lost))));
+        List<Proposal> proposals = new ArrayList<>();
+        List<Refused> unaware = new ArrayList<>();
+        responses.forEach((node, response) -> {
             try {
-                Recovery plan = send(node, body);
-                next = plan.survivors().isEmpty() ? running(left) : Optional.empty();
-                if (next.isEmpty()) {
-                    return plan;
-                }
+                proposals.add(new Proposal(node, await(response)));
             } catch (Refused refusal) {
-                next = refusal.code().equals(UNKNOWN_NODE) ? running(left) : Optional.empty();
-                if (next.isEmpty()) {
+                if (!refusal.code().equals(UNKNOWN_NODE)) {
                     throw refusal;
                 }
+                unaware.add(refusal);
             }
-            node = next.get();
-        }
+        });
+        return proposals.stream()
+                .filter(proposal ->
+                        unaware.isEmpty() || !proposal.plan.survivors().isEmpty())
+                .max(Comparator.comparing(Proposal::plan, COMPLETENESS))
+                .orElseThrow(() -> unaware.get(0));
     }
 
-    private Recovery send(URI node, JsonObject body) {
+    /** Returns a number of the group whose members are the nodes: the catalog, or the only group. */
+    private static long ofNodes(Recovery plan, ToLongFunction<Recovery.Group> number) {
+        return plan.groups().stream()
+                .filter(group -> group.group().isEmpty() || group.group().equals(Groups.CATALOG))
+                .mapToLong(number)
+                .max()
+                .orElse(0);
+    }
+
+    private CompletableFuture<JsonObject> send(URI node, JsonObject body) {
+        return cluster.begin(node, ClientRequest.post(ClientRequest.RECOVER, body));
+    }
+
+    private static Recovery await(CompletableFuture<JsonObject> response) {
         try {
-            return recovery(cluster.call(node, ClientRequest.post(ClientRequest.RECOVER, body)));
+            return recovery(ClientContext.await(response));
         } catch (Refused refusal) {
             if (refusal.code().equals("no-such-path") || refusal.code().equals("group-required")) {
                 throw new Refused(
@@ -75,20 +108,19 @@ record RecoveryRequests(ClientContext cluster) {
         }
     }
 
-    /** Asks all endpoints at once, because most of them may be lost, and a plan takes too long to be tried at each. */
-    private Optional<URI> running(List<URI> nodes) {
-        CompletableFuture<Optional<URI>> first = new CompletableFuture<>();
-        CompletableFuture<?>[] probes = nodes.stream()
-                .map(node -> cluster.caller()
-                        .get(node, "/livez", cluster.timeout())
-                        .thenAccept(response -> {
-                            if (response.isSuccess()) {
-                                first.complete(Optional.of(node));
-                            }
-                        }))
-                .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(probes).whenComplete((done, failure) -> first.complete(Optional.empty()));
-        return ClientContext.await(first);
+    /** Returns the endpoints that respond; if none does, the first, so that its request reports why. */
+    private List<URI> running() {
+        List<URI> all = List.copyOf(cluster.endpoints().all());
+        Map<URI, CompletableFuture<Boolean>> probes = new LinkedHashMap<>();
+        all.forEach(node -> probes.put(
+                node,
+                cluster.caller()
+                        .get(node, "/livez", PROBE_TIMEOUT)
+                        .handle((response, failure) -> failure == null && response.isSuccess())));
+        List<URI> running = all.stream()
+                .filter(node -> ClientContext.await(requireNonNull(probes.get(node))))
+                .toList();
+        return running.isEmpty() ? all.subList(0, 1) : running;
     }
 
     private static Recovery recovery(JsonObject json) {

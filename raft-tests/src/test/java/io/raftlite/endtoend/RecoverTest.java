@@ -263,6 +263,32 @@ class RecoverTest {
     }
 
     @Test
+    void a_survivor_that_does_not_know_a_newer_member_does_not_plan_without_it() throws Exception {
+        found("A,B,C");
+        write("", "old");
+        catchUp("C", "");
+        stop("C");
+        addresses.put("D", URI.create("http://localhost:" + FreePorts.find(1).get(0)));
+        plain.put("D", RaftNode.start(joining("D", "A")));
+        write("", "kept");
+        catchUp("D", "");
+        stop("A,B");
+        Map<String, URI> founders = new TreeMap<>(addresses);
+        founders.remove("D");
+        NodeConfig unaware = NodeConfig.builder("raft", "C", founders)
+                .data(directory.resolve("C"))
+                .build();
+        plain.put("C", RaftNode.start(unaware));
+
+        assertThat(recover("A", "B").survivors()).containsExactly("C", "D");
+        stop("C,D");
+        plain.put("C", RaftNode.start(unaware));
+        plain.put("D", RaftNode.start(joining("D", "A")));
+
+        assertValue("", "kept");
+    }
+
+    @Test
     void the_doctor_asks_for_the_restarts_that_a_recovery_still_needs() throws Exception {
         found("A,B,C,D");
         write("", "kept");
