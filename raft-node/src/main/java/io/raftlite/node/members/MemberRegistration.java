@@ -114,6 +114,11 @@ public final class MemberRegistration {
         String unreachableReason = "no node of the cluster is known";
         for (URI contact : contacts()) {
             try {
+                if (isOfOtherCluster(contact)) {
+                    refusal = contact + " belongs to another cluster, as after a recovery without this node;"
+                            + " to become a member there, start with --join on an empty directory";
+                    continue;
+                }
                 node.peers().post(contact + "/api/v1/members", body, TIMEOUT);
                 if (!isKnown) {
                     logger.info("{} [MEMBER] is recorded in the cluster with the address {}", node.name(), address);
@@ -127,6 +132,16 @@ public final class MemberRegistration {
             }
         }
         warn(warning(change, refusal, unreachableReason));
+    }
+
+    /** Another cluster would record this node, although it refuses the messages of that cluster. */
+    private boolean isOfOtherCluster(URI contact) throws IOException {
+        try {
+            String cluster = node.peers().status(contact.toString(), TIMEOUT).text("cluster");
+            return !cluster.isEmpty() && !cluster.equals(node.cluster());
+        } catch (PeerApiClient.RefusedException unknown) {
+            return false;
+        }
     }
 
     static String warning(String change, String refusal, String unreachableReason) {

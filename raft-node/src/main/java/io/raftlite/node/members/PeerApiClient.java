@@ -115,7 +115,7 @@ public final class PeerApiClient implements AutoCloseable {
         return status(member, STATUS_TIMEOUT);
     }
 
-    private PeerReport status(String member, Duration timeout) throws IOException {
+    PeerReport status(String member, Duration timeout) throws IOException {
         long now = System.nanoTime();
         return new PeerReport(member, get(member + "/api/v1/status", timeout), now);
     }

@@ -1,12 +1,25 @@
 package io.raftlite.node.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
 
+import com.google.gson.JsonObject;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
 import io.raftlite.node.calls.FakeCallContext;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberRegistrationTest {
     private static final NodeId D = NodeId.of("D");
@@ -24,6 +37,29 @@ class MemberRegistrationTest {
                 .isEqualTo("is not recorded with its new address yet: http://b:1 cannot be reached: refused;"
                         + " if the others have moved too, give their new addresses in --peers");
         assertThat(MemberRegistration.warning("move", "there is no leader", "")).endsWith("yet: there is no leader");
+    }
+
+    /** As after a recovery without it. The recovered cluster would list a member that can never catch up. */
+    @ParameterizedTest
+    @CsvSource({"own, 1", "recovered, 0"})
+    void a_node_asks_only_its_own_cluster_to_add_it(String cluster, int requests) throws IOException {
+        PeerApiClient peers = mock(PeerApiClient.class);
+        JsonObject contact = new JsonObject();
+        contact.addProperty("cluster", cluster);
+        when(peers.status(eq("http://a"), any())).thenReturn(new PeerReport("http://a", contact, 0));
+        LocalMember node = new LocalMember(
+                "D",
+                "1.3",
+                URI.create("http://d"),
+                "own",
+                () -> status(NodeId.NONE),
+                id -> Optional.empty(),
+                peers,
+                Runnable::run);
+
+        new MemberRegistration(node, Optional.of(URI.create("http://a")), List.of()).register();
+
+        verify(peers, times(requests)).post(eq("http://a/api/v1/members"), any(), any());
     }
 
     private static Status status(NodeId leader) {
