@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +88,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     private final String clusterName;
 
     private volatile @Nullable SerialTask task;
+    private volatile @Nullable SerialTask removalTask;
 
     /** Starts the group of the catalog. */
     ManagedGroups(NodeHost host, HostedGroups groups, Map<String, Kind> kinds, BiConsumer<String, RaftNode> onStart)
@@ -145,7 +148,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 .add(config.name() + " [GROUP] the snapshot of the catalog", this::needsSnapshot, () -> {
                     var unusedResult = catalog.takeSnapshot();
                 });
-        var unusedProbe = host.checks()
+        removalTask = host.checks()
                 .add(
                         config.name() + " [GROUP] the check of its removal",
                         () -> !catalog.isStopping() && removal.isDue(),
@@ -495,10 +498,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         return catalog.await(status -> condition.test(state()), timeout).thenApply(status -> state());
     }
 
+    /** Ends the tasks that start and delete groups. */
     void close() {
-        SerialTask started = task;
-        if (started != null) {
-            started.end();
-        }
+        Stream.of(task, removalTask).filter(Objects::nonNull).forEach(SerialTask::end);
     }
 }
