@@ -120,6 +120,9 @@ final class CatalogChecker {
             if (group.isDeleted && group.deletedIndex > log.latest.index()) {
                 group.isDeleted = false;
                 group.isDeleteDone = false;
+                group.copies.stream()
+                        .filter(copy -> copy.state == GroupCopy.State.GIVEN_UP)
+                        .forEach(copy -> copy.state = GroupCopy.State.WIPED);
             }
         }
     }

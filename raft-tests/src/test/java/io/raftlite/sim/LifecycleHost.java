@@ -250,6 +250,12 @@ final class LifecycleHost implements SimMachine {
 
     /** Starts a lost machine with its old data, unless another one has its id by now. */
     void returnFromLoss() {
+        GroupCopy own = copy(run.checker().root().name);
+        if (isLost && (own == null || (own.isCurrent() && own.durableIndex == 0))) {
+            // Without entries, it joins like a new node, so the checker must follow it.
+            install(contact, 0);
+            return;
+        }
         run.count(LifecycleSituation.LOST_NODE_RETURNED, isLost);
         hasReturned = isLost;
         startIn(0);

@@ -12,10 +12,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Loses the majority of a {@link LifecycleRun} for good, and recovers the cluster as the manual says. The faults go on meanwhile; the
@@ -252,7 +254,7 @@ final class LifecycleRecovery {
         List<Catalog.State> catalogs = survivors.stream()
                 .flatMap(node -> Optional.ofNullable(run.host(node).program()).map(LifecycleProgram::catalog).stream())
                 .toList();
-        SimHttp.Reply reply = run.operator().client().recover(random.oneOf(survivors), calledLost);
+        SimHttp.Reply reply = run.operator().client().recover(bestInformed(), calledLost);
         // A request that has failed may have staged its plan too, if all survivors ran.
         if (reply.isOk() || (reply.status() / 100 != 4 && catalogs.size() == survivors.size())) {
             checker.recoveries()
@@ -282,6 +284,18 @@ final class LifecycleRecovery {
             }
         }
         return isComplete;
+    }
+
+    /** The client asks all survivors, and takes the plan of one that knows the others. */
+    private NodeId bestInformed() {
+        TreeMap<Long, List<NodeId>> byKnown = new TreeMap<>();
+        for (NodeId node : survivors) {
+            long known = Stream.ofNullable(run.host(node).copy(checker.root().name))
+                    .flatMap(copy -> survivors.stream().filter(copy.status.configuration()::contains))
+                    .count();
+            byKnown.computeIfAbsent(known, none -> new ArrayList<>()).add(node);
+        }
+        return random.oneOf(byKnown.lastEntry().getValue());
     }
 
     private static boolean isUnknown(String node, SimHttp.Reply reply) {

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.sim.NumberList.Summary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,6 +11,8 @@ import java.util.TreeMap;
 
 /** The states of one log of a group, by index, as its members have applied them and as restores have reported them. */
 final class LogHistory {
+    private static final long SKIPPED_BY_RECOVERY = 1_000_000_000;
+
     /**
      * A write, or a restore.
      *
@@ -48,7 +51,9 @@ final class LogHistory {
     /** Drops the steps after an index, and returns their states. */
     List<Summary> rewind(long keptIndex) {
         List<Summary> dropped = statesFrom(keptIndex + 1);
-        lost = steps.isEmpty() ? null : steps.lastEntry().getValue();
+        // Only a restore skips more indexes than a recovery, and no survivor knows how far a lost one has jumped.
+        Map.Entry<Long, Step> last = steps.lowerEntry(keptIndex + SKIPPED_BY_RECOVERY);
+        lost = last == null ? null : last.getValue();
         steps.tailMap(keptIndex, false).clear();
         terms.tailMap(keptIndex, false).clear();
         acknowledgedIndex = Objects.requireNonNullElse(steps.floorKey(acknowledgedIndex), 0L);
