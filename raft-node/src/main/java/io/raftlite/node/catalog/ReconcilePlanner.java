@@ -119,7 +119,7 @@ public final class ReconcilePlanner {
         Set<String> blocked = new HashSet<>();
         for (Leftover leftover : state.leftovers()) {
             if (leftover.node().equals(self.node())) {
-                resolve(state, leftover, locals).ifPresent(step -> {
+                resolve(state, catalog.configuration(), leftover, locals).ifPresent(step -> {
                     blocked.add(leftover.group());
                     steps.add(step);
                 });
@@ -189,7 +189,7 @@ public final class ReconcilePlanner {
     }
 
     /** Returns the step for a leftover of this node; none while its group is ahead of the catalog. */
-    private Optional<Step> resolve(Catalog.State state, Leftover leftover, Map<String, Local> locals) {
+    private Optional<Step> resolve(Catalog.State state, Configuration nodes, Leftover leftover, Map<String, Local> locals) {
         Local local = locals.get(leftover.group());
         if (local == null) {
             return Optional.of(new Drop(leftover, Optional.empty()));
@@ -207,7 +207,10 @@ public final class ReconcilePlanner {
                             ? new Submit(new CatalogCommand.Shrunk(leftover, quorum))
                             : new Drop(leftover, Optional.empty()));
         }
-        if (isAheadOfRecovery(state, leftover, local) || awaitsReport(state, leftover, local)) {
+        if (isAheadOfRecovery(state, leftover, local)
+                || state.group(leftover.group())
+                        .filter(group -> awaitsReport(group, local, nodes))
+                        .isPresent()) {
             return Optional.empty();
         }
         // The node may be a member again, and vote with its old data. A copy that was recovered on its own has another
@@ -277,17 +280,26 @@ public final class ReconcilePlanner {
     }
 
     /**
-     * Returns whether a recovery has taken a leftover back, beside a listed member that lacks some of its entries, and the group has
-     * yet to report that.
+     * Returns whether a recovery has taken a leftover back, and the group has yet to report that. The plan may have preceded the
+     * catalog's last entries, which are committed only by its new leader. Such a copy is outdated only if it has never served, and
+     * the listed members may continue without it.
+     *
+     * @param nodes the members of the catalog
      */
-    private static boolean awaitsReport(Catalog.State state, Leftover leftover, Local local) {
-        Configuration own = local.status().map(Status::configuration).orElse(Configuration.EMPTY);
-        return state.group(leftover.group())
-                .filter(group -> group.id().equals(local.file().id()))
-                .map(GroupEntry::members)
-                .filter(listed -> listed.recoveries() < own.recoveries())
-                .filter(listed -> own.voters().stream().anyMatch(voter -> listed.has(voter.value())))
-                .isPresent();
+    static boolean awaitsReport(GroupEntry group, Local local, Configuration nodes) {
+        Membership listed = group.members();
+        if (!group.id().equals(local.file().id())) {
+            return false;
+        }
+        if (local.status().isEmpty()) {
+            return listed.recoveries() == 0 && !listed.cluster().equals(local.cluster());
+        }
+        Status status = local.status().get();
+        Configuration own = status.configuration();
+        boolean mayHaveServed = status.configurationIndex() > 0 || !status.leader().isNone();
+        boolean isNeeded = own.voters().stream().anyMatch(voter -> listed.has(voter.value()))
+                || nodes.members().stream().noneMatch(node -> listed.has(node.id().value()));
+        return listed.recoveries() < own.recoveries() && (mayHaveServed || isNeeded);
     }
 
     private Birth birth(GroupEntry group) {

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which copies {@code groups prune} must keep, although the catalog does not list them. */
+/** Which copies a node and {@code groups prune} must keep, although the catalog does not list them. */
 class UnreportedMemberTest {
     private static final NodeId SELF = NodeId.of("D");
     private static final long REPORTED = 10;
@@ -43,7 +43,36 @@ class UnreportedMemberTest {
                         Member.of(SELF, "http://d:1", kind)),
                 List.of(),
                 recoveries);
-        Status status = new Status(
+        Status status = status(members, index, commitIndex);
+        GroupEntry.Membership listed =
+                new GroupEntry.Membership("cluster", 0, REPORTED, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
+        GroupEntry group = new GroupEntry("orders", "id", "store", new TreeMap<>(), 1, listed, Optional.empty());
+        LocalGroups.Local local = new LocalGroups.Local(new GroupFile(id, "store", 1), cluster, Optional.of(status));
+
+        assertThat(ReconcilePlanner.isUnreportedMember(group, local)).isEqualTo(isMember);
+    }
+
+    /** The catalog lists the group at A, and has learned only after the plan that it has left D. */
+    @ParameterizedTest
+    @CsvSource({"0, A, false", "0, E, true", "1000000005, A, true"})
+    void a_recovered_leftover_stays_if_it_has_served_or_is_the_last_copy(long index, String node, boolean stays) {
+        Configuration alone = new Configuration(List.of(Member.of(SELF, "http://d:1", Member.Kind.VOTER)), List.of(), 1);
+        Configuration nodes = Configuration.ofMembers(List.of(
+                Member.of(NodeId.of(node), "http://other:1", Member.Kind.VOTER),
+                Member.of(SELF, "http://d:1", Member.Kind.VOTER)));
+        GroupEntry.Membership listed = GroupEntry.Membership.of(
+                "cluster",
+                REPORTED,
+                Configuration.ofMembers(List.of(Member.of(NodeId.of("A"), "http://a:1", Member.Kind.VOTER))));
+        GroupEntry group = new GroupEntry("orders", "id", "store", new TreeMap<>(), 1, listed, Optional.empty());
+        LocalGroups.Local local = new LocalGroups.Local(
+                new GroupFile("id", "store", 1), "recovered", Optional.of(status(alone, index, index)));
+
+        assertThat(ReconcilePlanner.awaitsReport(group, local, nodes)).isEqualTo(stays);
+    }
+
+    private static Status status(Configuration members, long index, long commitIndex) {
+        return new Status(
                 SELF,
                 Status.RoleName.FOLLOWER,
                 1,
@@ -61,11 +90,5 @@ class UnreportedMemberTest {
                 false,
                 0,
                 List.of());
-        GroupEntry.Membership listed =
-                new GroupEntry.Membership("cluster", 0, REPORTED, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
-        GroupEntry group = new GroupEntry("orders", "id", "store", new TreeMap<>(), 1, listed, Optional.empty());
-        LocalGroups.Local local = new LocalGroups.Local(new GroupFile(id, "store", 1), cluster, Optional.of(status));
-
-        assertThat(ReconcilePlanner.isUnreportedMember(group, local)).isEqualTo(isMember);
     }
 }
