@@ -120,7 +120,8 @@ final class FoundingGuard {
         String reason =
                 "member " + member + " knows this node with another disk, so the backup in --restore is outdated."
                         + " To make it a member again: raft-client -e " + port + " members remove " + birth.self()
-                        + "; then start it with --join " + port + " and an empty --data";
+                        + "; then start it with --join " + port + " and an empty --data."
+                        + " If the cluster has lost its majority, use raft-client recover instead";
         directory.ifPresent(data -> data.condemn(reason));
         throw new SecondLogException(reason);
     }
