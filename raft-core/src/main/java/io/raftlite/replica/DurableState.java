@@ -63,6 +63,7 @@ public final class DurableState implements StateMachine {
     private long batchBytes;
     private long storedBytes;
     private int holds;
+    private long latestTimeMillis;
     private volatile @Nullable RuntimeException failure;
 
     /** Wraps a machine that is not open yet. */
@@ -243,6 +244,7 @@ public final class DurableState implements StateMachine {
     @Override
     public ByteBuffer apply(long at, long timeMillis, ByteBuffer command) {
         requireNotFailed();
+        latestTimeMillis = timeMillis;
         checksum.reset();
         checksum.update(command.duplicate());
         int sum = (int) checksum.getValue();
@@ -326,6 +328,11 @@ public final class DurableState implements StateMachine {
         requireNotFailed();
         endBatch();
         return database.index();
+    }
+
+    /** Returns the log time of the last command since the start; 0 if there was none. */
+    public long timeMillis() {
+        return latestTimeMillis;
     }
 
     /** Keeps all records until {@link #release}, so that a copy which is made meanwhile covers what this database covers now. */

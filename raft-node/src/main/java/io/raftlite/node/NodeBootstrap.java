@@ -294,7 +294,10 @@ final class NodeBootstrap {
             }
             directory = usable(config, host.security().peers(), birth, directory, database, given.isEmpty());
             if (database.isPresent() && isDatabaseAhead(directory, database.get())) {
-                DirectoryRecovery.skipTo(directory, database.get().state().commitIndex());
+                DirectoryRecovery.skipTo(
+                        directory,
+                        database.get().state().commitIndex(),
+                        database.get().directory().receivedTimeMillis());
                 directory = host.open(config, birth);
             }
             return directory;

@@ -174,8 +174,14 @@ class DurableMachineTest {
                     .get(1, MINUTES);
             a.takeSnapshot().get(1, MINUTES);
         }
-        try (RaftNode a = start(new DurableSum(true))) {
+        DurableSum lost = new DurableSum(true);
+        try (RaftNode a = start(lost)) {
             add(a, 10);
+            // No survivor knows how much log time has passed since the snapshot.
+            long laterMillis = lost.timeMillis + 500;
+            while (lost.timeMillis < laterMillis) {
+                add(a, 0);
+            }
             try (RaftNode b = RaftNode.start(standby, new DurableSum(true))) {
                 b.ready().get(1, MINUTES);
             }
@@ -186,9 +192,11 @@ class DurableMachineTest {
         }
 
         for (long expected : List.of(111L, 211L)) {
-            try (RaftNode b = RaftNode.start(standby, new DurableSum(true))) {
+            DurableSum survivor = new DurableSum(true);
+            try (RaftNode b = RaftNode.start(standby, survivor)) {
                 b.ready().get(1, MINUTES);
                 assertThat(add(b, 100)).isEqualTo(expected);
+                assertThat(survivor.timeMillis).isGreaterThanOrEqualTo(lost.timeMillis);
             }
         }
     }

@@ -33,6 +33,8 @@ public class DurableSum implements DurableStateMachine {
     final CountDownLatch isQuerying = new CountDownLatch(1);
     final CountDownLatch mayEnd = new CountDownLatch(1);
 
+    volatile long timeMillis;
+
     private final boolean hasFiles;
     private final Map<Long, byte[]> records = new TreeMap<>();
     private Path file;
@@ -63,6 +65,12 @@ public class DurableSum implements DurableStateMachine {
         applied.incrementAndGet();
         value += command.getLong();
         return Sum.number(value);
+    }
+
+    @Override
+    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+        this.timeMillis = timeMillis;
+        return apply(index, command);
     }
 
     @Override

@@ -217,6 +217,11 @@ public final class NodeDatabase {
                 return state.stream(snapshot);
             });
         }
+        // After the copy, because it may have commands that were applied meanwhile.
+        StateDirectory.writeTime(copy, await(read(() -> {
+            long timeMillis = state.timeMillis();
+            return () -> timeMillis;
+        })));
     }
 
     private boolean copyTo(Path copy, Runnable check) throws IOException {

@@ -10,6 +10,7 @@ import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  *   database/      the database in use
  *   next/          a complete database that is about to replace it; a start finishes the replacement
- *   received-S/    what came with the snapshot of index S: database/, or the file stream
+ *   time           the log time of the last database that was received
+ *   received-S/    what came with the snapshot of index S: database/, or the file stream; and its time
  *   temporary-…/   a copy for a peer or a backup, or a state that is being received or tried; a start deletes it
  * </pre>
  */
@@ -42,6 +44,7 @@ public final class StateDirectory implements DatabaseStore {
 
     private static final Logger logger = LoggerFactory.getLogger(StateDirectory.class);
     private static final String NEXT = "next";
+    private static final String TIME = "time";
     private static final String RECEIVED = "received-";
     private static final String TEMPORARY = "temporary-";
 
@@ -98,6 +101,21 @@ public final class StateDirectory implements DatabaseStore {
     /** Creates a directory that the next start deletes, unless the caller deletes it first. Thread-safe. */
     public Path temporary() throws IOException {
         return Files.createTempDirectory(root, TEMPORARY);
+    }
+
+    /** Adds the log time to a copy for a peer. Release 1.2 ignores that file. */
+    static void writeTime(Path copy, long timeMillis) throws IOException {
+        Files.write(copy.resolve(TIME), Long.toString(timeMillis).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /**
+     * Returns the log time of the last database that was received; 0 if unknown. A recovery needs it if the entries of that
+     * database have never arrived.
+     */
+    public long receivedTimeMillis() throws IOException {
+        Path file = root.resolve(TIME);
+        String text = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.US_ASCII) : "";
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }
 
     /** Keeps a temporary directory, whose content is durable, as the state of a snapshot. Thread-safe. */
@@ -184,6 +202,10 @@ public final class StateDirectory implements DatabaseStore {
             isInstalled = true;
             try {
                 syncDirectories(directory());
+                if (received != null && Files.exists(received.resolve(TIME))) {
+                    Files.move(received.resolve(TIME), root.resolve(TIME), StandardCopyOption.ATOMIC_MOVE);
+                    DataDirectory.sync(root);
+                }
                 Files.move(directory(), root.resolve(NEXT), StandardCopyOption.ATOMIC_MOVE);
                 promoteNext();
                 if (received != null) {

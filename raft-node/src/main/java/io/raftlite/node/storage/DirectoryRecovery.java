@@ -56,7 +56,7 @@ public final class DirectoryRecovery {
      * Lets a recovered log begin at the index of its database, and closes the directory. The database was received from the leader, and
      * the quorum was lost before the entries arrived. The sessions stay those of the received snapshot.
      */
-    public static void skipTo(DataDirectory data, long index) throws IOException {
+    public static void skipTo(DataDirectory data, long index, long databaseTimeMillis) throws IOException {
         try (data) {
             RecoveredState state = data.log().recovered();
             SnapshotMeta base = state.base();
@@ -66,7 +66,9 @@ public final class DirectoryRecovery {
                     identity.birth(),
                     identity.incarnation(),
                     identity.recovery().map(done -> done.endingAt(last))));
-            long timeMillis = state.tail().stream().mapToLong(Entry::timeMillis).reduce(base.timeMillis(), Math::max);
+            long timeMillis = state.tail().stream()
+                    .mapToLong(Entry::timeMillis)
+                    .reduce(Math.max(base.timeMillis(), databaseTimeMillis), Math::max);
             data.log()
                     .begin(new SnapshotMeta(last, timeMillis, base.configurationIndex(), base.configuration()), out -> {
                         try (InputStream content = data.log().snapshots().peek(base.last())) {
