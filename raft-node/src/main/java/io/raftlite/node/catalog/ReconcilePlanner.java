@@ -189,7 +189,8 @@ public final class ReconcilePlanner {
     }
 
     /** Returns the step for a leftover of this node; none while its group is ahead of the catalog. */
-    private Optional<Step> resolve(Catalog.State state, Configuration nodes, Leftover leftover, Map<String, Local> locals) {
+    private Optional<Step> resolve(
+            Catalog.State state, Configuration nodes, Leftover leftover, Map<String, Local> locals) {
         Local local = locals.get(leftover.group());
         if (local == null) {
             return Optional.of(new Drop(leftover, Optional.empty()));
@@ -296,9 +297,11 @@ public final class ReconcilePlanner {
         }
         Status status = local.status().get();
         Configuration own = status.configuration();
-        boolean mayHaveServed = status.configurationIndex() > 0 || !status.leader().isNone();
+        boolean mayHaveServed =
+                status.configurationIndex() > 0 || !status.leader().isNone();
         boolean isNeeded = own.voters().stream().anyMatch(voter -> listed.has(voter.value()))
-                || nodes.members().stream().noneMatch(node -> listed.has(node.id().value()));
+                || nodes.members().stream()
+                        .noneMatch(node -> listed.has(node.id().value()));
         return listed.recoveries() < own.recoveries() && (mayHaveServed || isNeeded);
     }
 

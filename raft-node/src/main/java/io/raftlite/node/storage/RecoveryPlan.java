@@ -42,7 +42,12 @@ public final class RecoveryPlan {
                 throw new IllegalArgumentException("'" + id + "' has lost a part of its data, so the others refuse it;"
                         + " leave it out, and add it again when the new cluster runs");
             }
-            voters.add(member.as(Member.Kind.VOTER));
+            // A node that has replaced a member with its id may not have caught up to that change yet.
+            boolean isOwnDisk = id.equals(self) && member.incarnation() != 0;
+            voters.add(
+                    isOwnDisk
+                            ? new Member(id, member.address(), Member.Kind.VOTER, identity.incarnation())
+                            : member.as(Member.Kind.VOTER));
         }
         if (!sorted.contains(self)) {
             throw new IllegalArgumentException("this is the directory of " + self + ", which is not among " + sorted

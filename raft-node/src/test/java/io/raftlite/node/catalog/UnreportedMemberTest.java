@@ -56,7 +56,8 @@ class UnreportedMemberTest {
     @ParameterizedTest
     @CsvSource({"0, A, false", "0, E, true", "1000000005, A, true"})
     void a_recovered_leftover_stays_if_it_has_served_or_is_the_last_copy(long index, String node, boolean stays) {
-        Configuration alone = new Configuration(List.of(Member.of(SELF, "http://d:1", Member.Kind.VOTER)), List.of(), 1);
+        Configuration alone =
+                new Configuration(List.of(Member.of(SELF, "http://d:1", Member.Kind.VOTER)), List.of(), 1);
         Configuration nodes = Configuration.ofMembers(List.of(
                 Member.of(NodeId.of(node), "http://other:1", Member.Kind.VOTER),
                 Member.of(SELF, "http://d:1", Member.Kind.VOTER)));

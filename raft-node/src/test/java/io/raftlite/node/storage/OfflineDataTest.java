@@ -153,7 +153,7 @@ class OfflineDataTest {
         RecoveryPlan plan = recover(List.of(A));
 
         Configuration synced =
-                new Configuration(List.of(new Member(A, A.value(), Member.Kind.VOTER, 17)), List.of(), 1);
+                new Configuration(List.of(new Member(A, A.value(), Member.Kind.VOTER, incarnation())), List.of(), 1);
         for (int start = 0; start < 2; start++) {
             try (DataDirectory opened = open(RecordedDirectory.BIRTH)) {
                 RecoveredState state = opened.log().recovered();
@@ -206,7 +206,7 @@ class OfflineDataTest {
         RecoveryPlan onB = recover(List.of(B, A, B));
 
         assertThat(onB.newCluster()).isEqualTo(onA.newCluster());
-        assertThat(onB.configuration()).isEqualTo(onA.configuration());
+        assertThat(onB.configuration().voters()).isEqualTo(onA.configuration().voters());
     }
 
     @Test
@@ -224,6 +224,21 @@ class OfflineDataTest {
         assertThat(plan.newCluster())
                 .isEqualTo(RecoveryPlan.of(recoveredItself, state, recovered, List.of(A, B), "now")
                         .newCluster());
+    }
+
+    @Test
+    void a_node_whose_log_still_names_its_earlier_disk_continues_with_its_own() {
+        Configuration latest = Configuration.ofMembers(List.of(
+                new Member(A, A.value(), Member.Kind.VOTER, 17), new Member(B, B.value(), Member.Kind.VOTER, 18)));
+
+        RecoveryPlan plan = RecoveryPlan.of(
+                new IdentityFile(RecordedDirectory.BIRTH, 99),
+                RecoveredState.fresh(latest),
+                latest,
+                List.of(A, B),
+                "now");
+
+        assertThat(plan.configuration().members()).map(Member::incarnation).containsExactly(99L, 18L);
     }
 
     @Test
