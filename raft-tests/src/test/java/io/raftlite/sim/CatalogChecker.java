@@ -179,6 +179,7 @@ final class CatalogChecker {
         run.count(LifecycleSituation.GROUP_DELETED, true);
         group.isDeleted = true;
         group.deletedIndex = index;
+        group.votersAtDelete = group.committed.voters();
         group.deletedNanos = run.eventQueue().now();
         boolean isMeant = attempts.stream()
                 .filter(attempt -> attempt.method.equals("DELETE") && attempt.name.equals(group.name))

@@ -75,6 +75,9 @@ final class GroupHistory {
 
     long deletedIndex;
 
+    /** Its voters when it left the catalog. */
+    List<NodeId> votersAtDelete = List.of();
+
     /** Whether an operator was told that its delete is done. */
     boolean isDeleteDone;
 

@@ -302,6 +302,7 @@ final class LifecycleChecker {
     /** Returns whether all voters of a group still have their copies, at nodes for which the catalog waits. */
     boolean hasAllVoters(GroupHistory group) {
         return group.committedIndex > 0
+                && group.votersAtDelete.stream().noneMatch(everRemoved::contains)
                 && group.committed.voters().stream()
                         .allMatch(node -> !everRemoved.contains(node)
                                 && group.copyAt(node)
@@ -372,7 +373,11 @@ final class LifecycleChecker {
             if (mayNotKnow && (isDeleteDone || hasSuccessor)) {
                 run.count("excused at a removed node that reaches no member");
             } else {
-                require(!isDeleteDone, group, "a group acknowledges a write after its delete was done", copy);
+                require(
+                        !isDeleteDone || !group.isDeleteDone,
+                        group,
+                        "a group acknowledges a write after its delete was done",
+                        copy);
                 require(!hasSuccessor, root, "two groups with one name acknowledge writes", copy);
             }
             // The log may not have existed when the write began.

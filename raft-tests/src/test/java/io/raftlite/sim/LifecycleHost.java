@@ -251,7 +251,7 @@ final class LifecycleHost implements SimMachine {
     /** Starts a lost machine with its old data, unless another one has its id by now. */
     void returnFromLoss() {
         GroupCopy own = copy(run.checker().root().name);
-        if (isLost && (own == null || (own.isCurrent() && own.durableIndex == 0))) {
+        if (isLost && (own == null || (own.durableIndex == 0 && (own.isCurrent() || contact == null)))) {
             // Without entries, it joins like a new node, so the checker must follow it.
             install(contact, 0);
             return;

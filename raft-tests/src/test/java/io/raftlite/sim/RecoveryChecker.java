@@ -55,6 +55,8 @@ final class RecoveryChecker {
                 copy.lostConfigurationIndex = copy.status.configurationIndex();
             }
             group.isCutOff = group.lacksMajority(survivors::contains);
+            // The group may be recovered before the catalog is.
+            group.isDeleteDone &= group.deletedIndex <= known.index();
             if (isSound(group) && survivingMembers(group).stream().anyMatch(RecoveryChecker::hasMoreThanId)) {
                 awaited.add(group);
             }
