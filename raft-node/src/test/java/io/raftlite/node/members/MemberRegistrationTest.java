@@ -1,22 +1,20 @@
 package io.raftlite.node.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.eq;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.times;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
-import com.google.gson.JsonObject;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Status.RoleName;
+import io.raftlite.http.Security;
 import io.raftlite.node.calls.FakeCallContext;
+import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.store.OneNode;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,23 +41,36 @@ class MemberRegistrationTest {
     @ParameterizedTest
     @CsvSource({"own, 1", "recovered, 0"})
     void a_node_asks_only_its_own_cluster_to_add_it(String cluster, int requests) throws IOException {
-        PeerApiClient peers = mock(PeerApiClient.class);
-        JsonObject contact = new JsonObject();
-        contact.addProperty("cluster", cluster);
-        when(peers.status(eq("http://a"), any())).thenReturn(new PeerReport("http://a", contact, 0));
-        LocalMember node = new LocalMember(
-                "D",
-                "1.3",
-                URI.create("http://d"),
-                "own",
-                () -> status(NodeId.NONE),
-                id -> Optional.empty(),
-                peers,
-                Runnable::run);
+        URI contact = URI.create("http://localhost:" + OneNode.freePort());
+        List<String> paths = new CopyOnWriteArrayList<>();
+        HttpServer server = HttpServer.start(
+                new HttpServer.Settings("localhost", contact.getPort(), Optional.empty(), true, Duration.ofSeconds(5)),
+                exchange -> {
+                    paths.add(exchange.getRequestPath());
+                    exchange.getResponseSender().send("{\"cluster\":\"" + cluster + "\"}");
+                });
+        try (server;
+                PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty())) {
+            // The first request of a process is slow, and must not use up the timeout of the registration.
+            peers.status(contact.toString(), Duration.ofMinutes(1));
+            paths.clear();
+            LocalMember node = new LocalMember(
+                    "D",
+                    "1.3",
+                    URI.create("http://d"),
+                    "own",
+                    () -> status(NodeId.NONE),
+                    id -> Optional.empty(),
+                    peers,
+                    Runnable::run);
 
-        new MemberRegistration(node, Optional.of(URI.create("http://a")), List.of()).register();
+            new MemberRegistration(node, Optional.of(contact), List.of()).register();
+        }
 
-        verify(peers, times(requests)).post(eq("http://a/api/v1/members"), any(), any());
+        assertThat(paths)
+                .contains("/api/v1/status")
+                .filteredOn("/api/v1/members"::equals)
+                .hasSize(requests);
     }
 
     private static Status status(NodeId leader) {
