@@ -140,7 +140,7 @@ class DurableMachineTest {
         assertThat(leader.copies).hasValue(1);
         assertThat(leader.open).hasValue(0);
         assertThat(stateOf("A")).containsExactly("database");
-        assertThat(stateOf("B")).containsExactly("database");
+        assertThat(stateOf("B")).containsExactly("database", "time");
     }
 
     @Test
