@@ -70,9 +70,10 @@ public final class StateDirectory implements DatabaseStore {
         }
         if (!Files.exists(current())) {
             Files.createDirectory(current());
-            DataDirectory.sync(root);
-            DataDirectory.sync(root.resolve(".."));
         }
+        // Also if both exist: an earlier start may have failed before these fsyncs.
+        DataDirectory.sync(root);
+        DataDirectory.sync(root.resolve(".."));
     }
 
     private List<Path> list(String prefix) throws IOException {
