@@ -188,7 +188,7 @@ final class GroupPlanner {
         if (entry.filter(GroupEntry::isFounded).isPresent() || !isMajority(left, former.ids())) {
             return ended(Outcome.LOST, former);
         }
-        GroupOrder order = order("", new TreeSet<>(), Optional.empty(), List.of());
+        GroupOrder order = order("", pendingClusters(), Optional.empty(), List.of());
         return new GroupDecision(
                 Outcome.KEPT,
                 order,
@@ -247,7 +247,7 @@ final class GroupPlanner {
     }
 
     private GroupOrder forcing(List<Copy> continuing, Copy source) {
-        SortedSet<String> retired = new TreeSet<>();
+        SortedSet<String> retired = pendingClusters();
         copies.forEach(copy -> retired.add(copy.cluster()));
         long done = Math.max(
                 recoveries(continuing),

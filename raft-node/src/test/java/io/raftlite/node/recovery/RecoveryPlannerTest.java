@@ -56,6 +56,7 @@ class RecoveryPlannerTest {
     private final class Disk {
         private final String node;
         private String group = GROUP;
+        private String groupId = "id";
         private String cluster = "old";
         private long incarnation;
         private Configuration members;
@@ -89,7 +90,7 @@ class RecoveryPlannerTest {
             Birth birth = new Birth("raft", cluster, NodeId.of(node), Configuration.EMPTY);
             Copy.Log log = new Copy.Log(
                     new EntryId(index, Math.min(index, 1)), members, configurationIndex, 0, logId, commitIndex, term);
-            String id = group.equals(GROUP) ? "id" : "";
+            String id = group.equals(GROUP) ? groupId : "";
             copies.add(new Copy(group, id, birth, "http://" + node + ":1", incarnation, log, databaseIndex, isPending));
         }
     }
@@ -252,6 +253,20 @@ class RecoveryPlannerTest {
 
         assertThat(summary(decision)).isEqualTo("KEPT from=D members=DE outdated=C");
         assertThat(decision.order().retired()).containsExactly(alone.order().cluster());
+    }
+
+    @Test
+    void a_deleted_copy_that_was_recovered_alone_is_retired_when_its_successor_is_recovered() {
+        new Disk("C", "ABC").endsAt(5);
+        GroupDecision alone = plan("AB");
+        new Disk("C", "").after(alone).endsAt(5);
+        new Disk("D", "ABD").with(own -> own.groupId = "the next one").endsAt(9);
+        list("the next one", "ABD", 2);
+
+        GroupDecision decision = plan("AB");
+
+        assertThat(summary(decision)).isEqualTo("RECOVERED from=D members=D outdated=C");
+        assertThat(decision.order().retired()).contains(alone.order().cluster());
     }
 
     @Test
