@@ -420,14 +420,20 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                         .map(node -> node.engine().monitor().published()));
     }
 
-    /** Returns whether this node keeps a leftover for the operator; see {@link ReconcilePlanner#isAheadOfRecovery}. */
+    /**
+     * Returns whether this node keeps a leftover for the operator: one that {@link ReconcilePlanner#isAheadOfRecovery}, or one whose
+     * own recovery the other survivors have not confirmed.
+     */
     boolean isKept(Catalog.State state, String name) {
         Known copy = known.get(name);
+        boolean isUnconfirmed =
+                groups.find(name).filter(node -> node.engine().holdsElections()).isPresent();
         return copy != null
                 && state.leftoversOf(name)
                         .filter(leftover ->
                                 leftover.node().equals(status().self().value()))
-                        .anyMatch(leftover -> ReconcilePlanner.isAheadOfRecovery(state, leftover, local(name, copy)));
+                        .anyMatch(leftover -> isUnconfirmed
+                                || ReconcilePlanner.isAheadOfRecovery(state, leftover, local(name, copy)));
     }
 
     @Override
