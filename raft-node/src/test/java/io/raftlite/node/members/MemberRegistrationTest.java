@@ -47,7 +47,7 @@ class MemberRegistrationTest {
                 new HttpServer.Settings("localhost", contact.getPort(), Optional.empty(), true, Duration.ofSeconds(5)),
                 exchange -> {
                     paths.add(exchange.getRequestPath());
-                    exchange.getResponseSender().send("{\"cluster\":\"" + cluster + "\"}");
+                    exchange.getResponseSender().send("{\"clusterId\":\"" + cluster + "\"}");
                 });
         try (server;
                 PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty())) {
