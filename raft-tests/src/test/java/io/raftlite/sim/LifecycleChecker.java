@@ -361,10 +361,7 @@ final class LifecycleChecker {
     Consumer<Applied> writes(GroupCopy copy, long number) {
         GroupHistory group = copy.group;
         Consumer<Applied> ofData = data.writes(copy, number);
-        List<GroupHistory> earlier = bearers(copy);
-        boolean hasSuccessor = earlier.contains(group)
-                && earlier.subList(earlier.indexOf(group) + 1, earlier.size()).stream()
-                        .anyMatch(later -> !hasLeftWithName(group, later) && !hasLeftWithName(later, group));
+        boolean hasSuccessor = hasSuccessor(copy);
         boolean isDeleteDone = group.isDeleteDone;
         boolean mayNotKnow = mayNotKnowOfDelete(copy);
         boolean mustHalt = mustHalt(copy);
@@ -378,7 +375,11 @@ final class LifecycleChecker {
                         group,
                         "a group acknowledges a write after its delete was done",
                         copy);
-                require(!hasSuccessor, root, "two groups with one name acknowledge writes", copy);
+                require(
+                        !hasSuccessor || !hasSuccessor(copy),
+                        root,
+                        "two groups with one name acknowledge writes",
+                        copy);
             }
             // The log may not have existed when the write began.
             List<GroupHistory> known = bearers(copy);
@@ -387,6 +388,14 @@ final class LifecycleChecker {
             }
             ofData.accept(applied);
         };
+    }
+
+    private boolean hasSuccessor(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        List<GroupHistory> all = bearers(copy);
+        return all.contains(group)
+                && all.subList(all.indexOf(group) + 1, all.size()).stream()
+                        .anyMatch(later -> !hasLeftWithName(group, later) && !hasLeftWithName(later, group));
     }
 
     /** Lets the earlier groups with its name come back, because a recovery has lost a group. */

@@ -148,6 +148,9 @@ final class LifecycleHost implements SimMachine {
     public boolean explains(String line, Throwable cause) {
         // A wiped member that has started from a backup again halts when its own call is refused.
         wasCalledWiped |= line.contains("with another disk, so the backup in --restore is outdated");
+        // A received database may be all that a node has of the first log. It halts instead of splicing the second one.
+        wasCalledWiped |= line.contains("has another command at index")
+                && copies.values().stream().anyMatch(copy -> copy.group.logs.size() > 1);
         // A backup fails if its leader is lost.
         return hasExcuse() || (cause instanceof RaftException && line.startsWith("cannot send a response"));
     }

@@ -57,6 +57,9 @@ final class RecoveryChecker {
             group.isCutOff = group.lacksMajority(survivors::contains);
             // The group may be recovered before the catalog is.
             group.isDeleteDone &= group.deletedIndex <= known.index();
+            if (group.isRunTime && group.createdIndex > known.index()) {
+                checker.forgetName(group);
+            }
             if (isSound(group) && survivingMembers(group).stream().anyMatch(RecoveryChecker::hasMoreThanId)) {
                 awaited.add(group);
             }
