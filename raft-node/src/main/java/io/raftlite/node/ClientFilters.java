@@ -25,18 +25,18 @@ final class ClientFilters {
     private final boolean requiresCertificates;
 
     /** @param routes all that are behind the filters; those that need no permission are open to everybody */
-    ClientFilters(NodeConfig config, Security security, Supplier<List<Route>> routes, ResponseContext context) {
+    ClientFilters(NodeConfig config, NodeSecurity security, Supplier<List<Route>> routes, ResponseContext context) {
         this.routes = routes;
         this.context = context;
         this.guard = new CrossSiteFilter(
                 config.advertise(), config.bind(), config.tuning().hosts());
         // While a cluster changes to TLS, tokens are allowed only if all members are on one machine, where they need no
         // encryption.
-        this.access = config.tuning()
-                .tokens()
-                .map(file -> new AuthenticationFilter(
-                        TokenFile.open(config.name(), file, Addresses.groupAt(config.advertise())),
-                        security::mayBeMember,
+        this.access = security.tokens()
+                .map(tokens -> new AuthenticationFilter(
+                        tokens,
+                        Addresses.groupAt(config.advertise()),
+                        security.calls()::mayBeMember,
                         Security::names,
                         routes.get(),
                         context));

@@ -123,7 +123,7 @@ final class MultiGroupRoutes implements ResponseContext {
                 noRoute(exchange);
             }
         };
-        ClientFilters filters = new ClientFilters(config, security.calls(), () -> routes, this);
+        ClientFilters filters = new ClientFilters(config, security, () -> routes, this);
         BatchConnection.Routes batches = (opening, target) -> {
             Matcher named = GROUP.matcher(target);
             return named.matches() && named.group(2) != null

@@ -9,7 +9,6 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
@@ -61,7 +60,6 @@ final class NodeBootstrap {
      * @param nodeData the data directory of the whole node, also if {@code config} is that of one of its groups
      */
     static Birth of(NodeConfig config, Path nodeData, PeerApiClient peers) throws NodeException {
-        requireTokens(config);
         Optional<Birth> known = known(config);
         if (config.join().isPresent()) {
             return known.isPresent() ? joined(config, nodeData, peers, known.get()) : learn(config, peers);
@@ -153,15 +151,6 @@ final class NodeBootstrap {
                                     + " others, and with a certificate that has one of the names in their --tls-members"
                             : refused.detail(),
                     refused);
-        }
-    }
-
-    /** Refuses a file of tokens that cannot be used, before anything is touched. */
-    private static void requireTokens(NodeConfig config) throws NodeException {
-        try {
-            config.tuning().tokens().ifPresent(file -> TokenFile.open(config.name(), file, ""));
-        } catch (IllegalArgumentException wrong) {
-            throw NodeException.of(wrong);
         }
     }
 

@@ -46,12 +46,18 @@ final class NodeHandler implements HttpHandler {
     private final Map<String, HttpHandler> forMembers = new TreeMap<>();
 
     /** @param web creates the application's handler around the API of the node */
-    NodeHandler(ServedNode node, NodeConfig config, Engine engine, NodeCalls calls, UnaryOperator<HttpHandler> web) {
+    NodeHandler(
+            ServedNode node,
+            NodeConfig config,
+            NodeSecurity security,
+            Engine engine,
+            NodeCalls calls,
+            UnaryOperator<HttpHandler> web) {
         this.node = node;
         this.budgets = engine.budgets().clients();
         NodeApi api = new NodeApi(node, config.spoolDirectory(), budgets, List::of);
         this.members = new MembershipView(node);
-        this.filters = new ClientFilters(config, node.security(), api::routes, members);
+        this.filters = new ClientFilters(config, security, api::routes, members);
         // The application may mount the API at another path too, so it authenticates by itself.
         HttpHandler guarded = filters.withRights(api);
         HttpHandler pages = requireNonNull(web.apply(guarded), "the handler that web returns");

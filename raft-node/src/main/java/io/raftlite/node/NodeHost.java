@@ -111,6 +111,9 @@ final class NodeHost implements AutoCloseable {
         this.checks = new PeriodicChecks(background);
         this.drain = new LeadershipDrain(config, security.peers(), checks);
         this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
+        security.tokens()
+                .ifPresent(
+                        tokens -> checks.add(name + " [STATE] the check of the tokens", () -> true, tokens::refresh));
         checks.add(name + " [MEMBER] the recovery", recovery::hasOrders, recovery::proceed);
         checks.add(name + " [STATE] the check of the heap", this::checkHeap, () -> {});
         checks.add(name + " [STATE] the count of log lines", this::reportDroppedLines, () -> {});

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.node.access.TokenFile;
 import io.raftlite.http.Security;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.http.Addresses;
@@ -26,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificates of a node. Changed files are read while the node runs, and it warns before a certificate expires.
+ * The certificates and tokens of a node, for all its groups. Changed files are read while the node runs, and it warns
+ * before a certificate expires.
  */
 final class NodeSecurity implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(NodeSecurity.class);
@@ -35,14 +37,24 @@ final class NodeSecurity implements AutoCloseable {
 
     private final NodeConfig config;
     private final Optional<Tls> tls;
+    private final Optional<TokenFile> tokens;
     private final PeerApiClient peers;
     private String lastError = "";
     private Instant nextWarning = Instant.EPOCH;
 
-    private NodeSecurity(NodeConfig config, Optional<Tls> tls) {
+    private NodeSecurity(NodeConfig config, Optional<Tls> tls) throws NodeException {
         this.config = config;
         this.tls = tls;
-        this.peers = new PeerApiClient(calls(), config.tuning().tokens());
+        this.tokens = readTokens(config);
+        this.peers = new PeerApiClient(calls(), tokens);
+    }
+
+    private static Optional<TokenFile> readTokens(NodeConfig config) throws NodeException {
+        try {
+            return config.tuning().tokens().map(file -> TokenFile.open(config.name(), file));
+        } catch (IllegalArgumentException wrong) {
+            throw NodeException.of(wrong);
+        }
     }
 
     /** Reads the files; throws an exception that names the one that is wrong. */
@@ -109,6 +121,10 @@ final class NodeSecurity implements AutoCloseable {
 
     Optional<Tls> tls() {
         return tls;
+    }
+
+    Optional<TokenFile> tokens() {
+        return tokens;
     }
 
     /** Returns whether plain requests are served. */

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.members.PeerApiClient;
 import okhttp3.Request;
 
@@ -9,6 +10,6 @@ public final class OwnRequests {
 
     /** Starts a request that other nodes with the same tokens accept as one of a member. */
     public static Request.Builder to(NodeConfig config, String url) {
-        return PeerApiClient.request(config.tuning().tokens(), url);
+        return PeerApiClient.request(config.tuning().tokens().flatMap(TokenFile::proof), url);
     }
 }

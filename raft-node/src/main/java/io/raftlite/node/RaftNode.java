@@ -312,7 +312,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         RaftNode node = new RaftNode(host, config, budgets, birth, directory, driven, database, commandVersion, given);
         boolean isStarted = false;
         try {
-            node.handler = new NodeHandler(node, config, node.engine, node.callContext, api -> web.apply(node, api));
+            node.handler = new NodeHandler(
+                    node, config, host.security(), node.engine, node.callContext, api -> web.apply(node, api));
             node.startChecks(
                     machine instanceof Catalog catalog ? Optional.of(catalog) : Optional.empty(), given.isEmpty());
             isStarted = true;

@@ -64,7 +64,7 @@ class NodeSecurityTest {
 
     @Test
     void a_file_of_tokens_that_every_user_can_read_is_reported(@TempDir Path directory) throws Exception {
-        Path tokens = Files.writeString(directory.resolve("tokens"), "");
+        Path tokens = Files.writeString(directory.resolve("tokens"), "ops admin cert:ops");
         try (NodeSecurity security =
                 NodeSecurity.of(node("localhost").tokens(tokens).build())) {
             for (String permissions : List.of("rw-r-----", "rw-r--r--")) {

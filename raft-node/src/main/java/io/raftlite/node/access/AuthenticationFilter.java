@@ -50,6 +50,7 @@ public final class AuthenticationFilter {
     private static final int MAX_WAITING = 1_024;
 
     private final TokenFile tokens;
+    private final String group;
     private final Predicate<HttpServerExchange> mayBeMember;
     private final Function<HttpServerExchange, Set<String>> names;
     private final Predicate<HttpServerExchange> isOpen;
@@ -58,17 +59,20 @@ public final class AuthenticationFilter {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /**
+     * @param group the group to which the requests go; empty if there is only one cluster, and for requests beside the groups
      * @param mayBeMember returns whether the connection of a request may belong to a member
      * @param names returns the names in the certificate of the sender; none without one
      * @param routes all routes; those that need no permission are open to everybody
      */
     public AuthenticationFilter(
             TokenFile tokens,
+            String group,
             Predicate<HttpServerExchange> mayBeMember,
             Function<HttpServerExchange, Set<String>> names,
             List<Route> routes,
             ResponseContext context) {
         this.tokens = tokens;
+        this.group = group;
         this.mayBeMember = mayBeMember;
         this.names = names;
         this.isOpen = isOpen(routes);
@@ -158,7 +162,7 @@ public final class AuthenticationFilter {
                 .map(day -> Authentication.failed(
                         "'" + rights.name() + "' was valid until " + day + "; ask the operator for another token",
                         false))
-                .orElseGet(() -> Authentication.succeeded(rights, () -> tokens.stillGrants(rights, client)));
+                .orElseGet(() -> Authentication.succeeded(rights.in(group), () -> tokens.stillGrants(rights, client)));
     }
 
     private void refuse(HttpServerExchange exchange, Authentication authentication) {

@@ -20,18 +20,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The tokens of clients, from a file that is read again when it has changed. An invalid new version is logged once and
- * ignored. Thread-safe.
+ * ignored. A node has one for all its groups, so that they never differ in the last valid version. Thread-safe.
  */
 public final class TokenFile {
     private static final Logger logger = LoggerFactory.getLogger(TokenFile.class);
     private static final int MAX_BYTES = 1 << 20;
 
-    /** How long a removed token may still be accepted. */
-    private static final long REMOVED_TOKEN_NANOS = Duration.ofSeconds(1).toNanos();
+    /** How long a removed token may still be accepted, also if the node's timer is late. */
+    private static final long REMOVED_TOKEN_NANOS = Duration.ofMillis(400).toNanos();
     /** How long a new token may still be refused; short, because its owner may use it at once. */
     private static final long NEW_TOKEN_NANOS = Duration.ofMillis(50).toNanos();
-    /** How long an open stream may continue with a removed token. */
-    private static final long OPEN_STREAM_NANOS = Duration.ofMillis(400).toNanos();
 
     /** How long the previous file is a member's proof, because another member may get the new file later than this one. */
     private static final long PREVIOUS_NANOS = Duration.ofMinutes(1).toNanos();
@@ -43,7 +41,6 @@ public final class TokenFile {
 
     private final String node;
     private final Path file;
-    private final String group;
     private final LongSupplier nanoTime;
     private final InstantSource clock;
 
@@ -56,16 +53,15 @@ public final class TokenFile {
     private volatile TokenTable table;
     private volatile Previous previous;
 
-    TokenFile(String node, Path file, String group, LongSupplier nanoTime, InstantSource clock) {
+    TokenFile(String node, Path file, LongSupplier nanoTime, InstantSource clock) {
         this.node = node;
         this.file = file;
-        this.group = group;
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.checkedNanos = nanoTime.getAsLong();
         try {
             this.content = read(file);
-            this.table = TokenTable.parse(content, group);
+            this.table = TokenTable.parse(content);
         } catch (IOException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException("--tokens: " + sentence(file, wrong), wrong);
         }
@@ -76,11 +72,10 @@ public final class TokenFile {
      * Reads a file of tokens.
      *
      * @param node the name of the node, for the log
-     * @param group the group to which the requests go; empty if there is only one cluster, and for requests beside the groups
      * @throws IllegalArgumentException naming the file, the invalid line, and what to do
      */
-    public static TokenFile open(String node, Path file, String group) {
-        return new TokenFile(node, file, group, System::nanoTime, InstantSource.system());
+    public static TokenFile open(String node, Path file) {
+        return new TokenFile(node, file, System::nanoTime, InstantSource.system());
     }
 
     private static byte[] read(Path file) throws IOException {
@@ -97,6 +92,14 @@ public final class TokenFile {
         return wrong instanceof IOException unreadable
                 ? "cannot read " + file + ": " + TextFiles.reason(file, unreadable)
                 : file + ": " + wrong.getMessage();
+    }
+
+    /**
+     * Reads the file again. The node calls it once a second: without requests it would miss a valid version, and an
+     * invalid later one would leave it with tokens that were removed long ago.
+     */
+    public void refresh() {
+        reloadIfDue(0);
     }
 
     /** Finds what a client has in one version of the file. */
@@ -122,17 +125,23 @@ public final class TokenFile {
 
     /** Returns whether a client that had these permissions has them still. */
     boolean stillGrants(AccessRights rights, Search client) {
-        reloadIfDue(OPEN_STREAM_NANOS);
+        reloadIfDue(REMOVED_TOKEN_NANOS);
         return client.in(table).map(this::found).equals(Optional.of(new Found(rights, Optional.empty())));
     }
 
     /**
-     * Returns a proof that the sender has the same tokens in its file, and so is a member; empty if the file cannot be
-     * used. A member may use the whole HTTP API, because the protocol of the cluster allows it as much.
+     * Returns a proof that this node has the same tokens in its file, and so is a member. A member may use the whole HTTP
+     * API, because the protocol of the cluster allows it as much.
      */
+    public String proof() {
+        reloadIfDue(NEW_TOKEN_NANOS);
+        return table.proof();
+    }
+
+    /** Returns the {@link #proof()} of a file, for callers without a running node; empty if the file cannot be used. */
     public static Optional<String> proof(Path file) {
         try {
-            return Optional.of(TokenTable.parse(read(file), "").proof());
+            return Optional.of(TokenTable.parse(read(file)).proof());
         } catch (IOException | IllegalArgumentException unusable) {
             return Optional.empty();
         }
@@ -174,8 +183,9 @@ public final class TokenFile {
         try {
             byte[] bytes = read(file);
             if (!Arrays.equals(bytes, content)) {
-                TokenTable next = TokenTable.parse(bytes, group);
-                previous = new Previous(table.proof(), changedNanos());
+                TokenTable next = TokenTable.parse(bytes);
+                // The change came after the last check, which is long ago if the process was paused.
+                previous = new Previous(table.proof(), checkedNanos);
                 content = bytes;
                 table = next;
                 logger.info("{} [STATE] reads {} tokens from {}", node, next.size(), file);
@@ -188,17 +198,5 @@ public final class TokenFile {
                 logger.warn("{} [STATE] keeps the old tokens, because the new file is invalid: {}", node, sentence);
             }
         }
-    }
-
-    /**
-     * Returns when the file was changed. Only requests make a node read it, so that may be long ago: the first request with
-     * a stolen proof must not start the time in which it is accepted. The time of the file may be wrong, but the change was
-     * after the last check.
-     */
-    private long changedNanos() throws IOException {
-        long now = nanoTime.getAsLong();
-        Duration age = Duration.between(Files.getLastModifiedTime(file).toInstant(), clock.instant());
-        boolean isPossible = !age.isNegative() && age.compareTo(Duration.ofNanos(now - checkedNanos)) <= 0;
-        return isPossible ? now - age.toNanos() : checkedNanos;
     }
 }

@@ -171,11 +171,6 @@ public record TokenLine(AccessRights rights, String proof, Optional<LocalDate> l
         }
     }
 
-    /** Returns the line with what it allows in one of several groups; see {@link AccessRights#in}. */
-    TokenLine in(String group) {
-        return new TokenLine(rights.in(group), proof, lastDay);
-    }
-
     /** Returns the line for the file. */
     public String text() {
         String rules = rights.rules().stream()

@@ -24,10 +24,10 @@ final class TokenTable {
     private final String proof;
     private final int size;
 
-    private TokenTable(Map<String, Known> known, String group) {
+    private TokenTable(Map<String, Known> known) {
         Buffer all = new Buffer().writeUtf8("a member of the cluster");
         known.forEach((proof, token) -> {
-            TokenLine line = token.line.in(group);
+            TokenLine line = token.line;
             if (proof.startsWith(TokenLine.CERTIFICATE)) {
                 all.writeUtf8(proof);
                 certificates.put(proof.substring(TokenLine.CERTIFICATE.length()), line);
@@ -48,10 +48,9 @@ final class TokenTable {
     /**
      * Parses a file.
      *
-     * @param group the group to which requests go; empty if there is only one cluster, and for requests beside the groups
      * @throws IllegalArgumentException naming the invalid line, and what to do
      */
-    static TokenTable parse(byte[] file, String group) {
+    static TokenTable parse(byte[] file) {
         Map<String, Known> known = new TreeMap<>();
         int number = 0;
         for (String line : TextFiles.lines(file)) {
@@ -69,7 +68,7 @@ final class TokenTable {
                     "it has no tokens, so nobody could use the node: add the second line that 'raft-node token"
                             + " --name ops --role admin' prints");
         }
-        return new TokenTable(known, group);
+        return new TokenTable(known);
     }
 
     private static Optional<TokenLine> read(String line, String location) {

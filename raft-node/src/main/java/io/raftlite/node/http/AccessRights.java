@@ -44,7 +44,6 @@ public record AccessRights(String name, List<Rule> rules) {
                 name,
                 rules.stream()
                         .filter(rule -> rule.group.isEmpty() || rule.group.equals(group))
-                        .map(rule -> new Rule(rule.role, rule.prefix))
                         .toList());
     }
 

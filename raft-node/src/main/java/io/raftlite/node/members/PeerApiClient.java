@@ -14,7 +14,6 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -82,13 +81,13 @@ public final class PeerApiClient implements AutoCloseable {
         private volatile long askedNanos = System.nanoTime() - UNUSED_NANOS / 2;
     }
 
-    private final Optional<Path> tokens;
+    private final Optional<TokenFile> tokens;
     private final Lazy<OkHttpClient> client;
     /** The latest polls, by the host and port of the process and by the wanted field. */
     private final Map<List<String>, Poll> polls = new ConcurrentHashMap<>();
 
     /** @param tokens the token file, with which this node proves its membership to others */
-    public PeerApiClient(Security security, Optional<Path> tokens) {
+    public PeerApiClient(Security security, Optional<TokenFile> tokens) {
         this.tokens = tokens;
         // A connection lasts from one poll to the next. If the peer was restarted, the request is repeated.
         this.client = new Lazy<>(() -> security.client(STATUS_TIMEOUT)
@@ -228,16 +227,16 @@ public final class PeerApiClient implements AutoCloseable {
 
     private Request.Builder request(String url) throws IOException {
         try {
-            return request(tokens, url);
+            return request(tokens.map(TokenFile::proof), url);
         } catch (IllegalArgumentException noUrl) {
             throw new IOException(noUrl.getMessage(), noUrl);
         }
     }
 
-    /** Starts a request that nodes with the same tokens accept as one of a member. */
-    public static Request.Builder request(Optional<Path> tokens, String url) {
+    /** Starts a request that nodes with the same tokens accept as one of a member, by its {@link TokenFile#proof()}. */
+    public static Request.Builder request(Optional<String> proof, String url) {
         Request.Builder request = new Request.Builder().url(url);
-        tokens.flatMap(TokenFile::proof).ifPresent(proof -> request.header(AuthenticationFilter.MEMBER, proof));
+        proof.ifPresent(own -> request.header(AuthenticationFilter.MEMBER, own));
         return request;
     }
 

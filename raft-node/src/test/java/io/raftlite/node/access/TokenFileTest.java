@@ -10,7 +10,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -48,12 +47,8 @@ class TokenFileTest {
     }
 
     private TokenFile open(String text, Charset charset) throws IOException {
-        return open(text, charset, "");
-    }
-
-    private TokenFile open(String text, Charset charset, String group) throws IOException {
         Files.write(file, text.getBytes(charset));
-        return new TokenFile("A", file, group, () -> nanos, () -> now);
+        return new TokenFile("A", file, () -> nanos, () -> now);
     }
 
     private static Optional<AccessRights> find(TokenFile tokens, String token) {
@@ -167,20 +162,22 @@ class TokenFileTest {
         assertThat(TokenLine.parse(line)).map(TokenLine::text).contains(line);
         assertThat(rulesIn("orders", line))
                 .containsExactly(
-                        new AccessRights.Rule(TokenRole.WRITE, "app/"),
-                        new AccessRights.Rule(TokenRole.READ, ""),
+                        new AccessRights.Rule(TokenRole.WRITE, "orders", "app/"),
+                        new AccessRights.Rule(TokenRole.READ, "orders", ""),
                         new AccessRights.Rule(TokenRole.READ, "shared/"));
         assertThat(rulesIn("accounts", line))
                 .containsExactly(
-                        new AccessRights.Rule(TokenRole.ADMIN, ""), new AccessRights.Rule(TokenRole.READ, "shared/"));
+                        new AccessRights.Rule(TokenRole.ADMIN, "accounts", ""),
+                        new AccessRights.Rule(TokenRole.READ, "shared/"));
         assertThat(rulesIn("", line)).containsExactly(new AccessRights.Rule(TokenRole.READ, "shared/"));
     }
 
     private List<AccessRights.Rule> rulesIn(String group, String line) throws IOException {
-        return open(line, StandardCharsets.UTF_8, group)
+        return open(line)
                 .find(table -> table.ofCertificate(() -> Set.of("ci")))
                 .orElseThrow()
                 .rights()
+                .in(group)
                 .rules();
     }
 
@@ -219,9 +216,8 @@ class TokenFileTest {
         assertThatThrownBy(() -> open("# none\n")).hasMessageContaining("it has no tokens");
         assertThatThrownBy(() -> open(line(TOKEN) + "\n" + line(TOKEN).replace("ci", "other")))
                 .hasMessageContaining("line 2 has the same token or certificate as line 1");
-        assertThatThrownBy(() -> TokenFile.open("A", directory, "")).hasMessageEndingWith("it is a directory");
-        assertThatThrownBy(() -> TokenFile.open("A", directory.resolve("none"), ""))
-                .hasMessageContaining("not exist");
+        assertThatThrownBy(() -> TokenFile.open("A", directory)).hasMessageEndingWith("it is a directory");
+        assertThatThrownBy(() -> TokenFile.open("A", directory.resolve("none"))).hasMessageContaining("not exist");
     }
 
     @Test
@@ -271,6 +267,17 @@ class TokenFileTest {
     }
 
     @Test
+    void a_node_with_a_broken_file_still_proves_that_it_is_a_member() throws IOException {
+        TokenFile tokens = open(line(TOKEN));
+        String proof = TokenFile.proof(file).orElseThrow();
+
+        Files.writeString(file, line(TOKEN) + "\nweb raed");
+        pass(Duration.ofSeconds(2));
+
+        assertThat(tokens.proof()).isEqualTo(proof);
+    }
+
+    @Test
     void nodes_with_the_same_tokens_know_each_other_also_while_the_file_changes() throws IOException {
         TokenFile tokens = open(line(TOKEN) + "\n" + line(OTHER));
         String proof = TokenFile.proof(file).orElseThrow();
@@ -291,7 +298,9 @@ class TokenFileTest {
         TokenFile tokens = open(line(TOKEN));
         String proof = TokenFile.proof(file).orElseThrow();
         pass(Duration.ofDays(1));
-        Files.setLastModifiedTime(Files.writeString(file, line(OTHER)), FileTime.from(now));
+        tokens.refresh();
+        Files.writeString(file, line(OTHER));
+        tokens.refresh();
         assertThat(tokens.isProof(proof)).isTrue();
 
         pass(Duration.ofSeconds(59));
@@ -301,13 +310,12 @@ class TokenFileTest {
     }
 
     @Test
-    void the_minute_of_the_previous_file_also_passes_at_a_node_without_requests() throws IOException {
+    void the_minute_of_the_previous_file_also_passes_at_a_node_that_is_paused() throws IOException {
         TokenFile tokens = open(line(TOKEN));
         String proof = TokenFile.proof(file).orElseThrow();
-        Files.setLastModifiedTime(Files.writeString(file, line(OTHER)), FileTime.from(now));
+        Files.writeString(file, line(OTHER));
 
         pass(Duration.ofDays(1));
-        now = now.plus(Duration.ofDays(1));
 
         assertThat(tokens.isProof(proof)).isFalse();
     }
