@@ -1,7 +1,7 @@
 package io.raftlite.node;
 
-import io.raftlite.node.access.TokenFile;
 import io.raftlite.http.Security;
+import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
@@ -193,7 +193,7 @@ final class NodeSecurity implements AutoCloseable {
                         ShellWord.of(file)));
     }
 
-    /** Reads the files of TLS again if they have changed. */
+    /** Reads the files of TLS again if they have changed, and closes the connections that are no longer trusted. */
     void refresh() {
         try {
             if (tls.orElseThrow().refresh()) {

@@ -28,6 +28,7 @@ import okhttp3.Request;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,32 @@ class CaRotationTest {
             awaitEnd(watch);
             assertThat(get(renewed, "/livez", "")).contains("HTTP/1.1 200");
             assertThat(get(anonymous, "/livez", "")).contains("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void the_connections_of_a_client_end_with_its_certificate_also_if_they_resume_a_session() throws Exception {
+        try (RaftNode node = KeyValueNode.start(config());
+                Socket other = connect(certificate("other", NEW))) {
+            node.ready().join();
+            assertThat(get(other, "/livez", "")).contains("HTTP/1.1 200");
+            SSLContext laptop = context(new HeldCertificate.Builder()
+                    .signedBy(NEW)
+                    .validityInterval(0, System.currentTimeMillis() + 15_000)
+                    .build());
+            try (Socket kept = laptop.getSocketFactory().createSocket("localhost", port)) {
+                kept.setSoTimeout(TIMEOUT_MILLIS);
+                assertThat(get(kept, "/livez", "")).contains("HTTP/1.1 200");
+
+                awaitEnd(kept);
+            }
+            try (Socket resumed = laptop.getSocketFactory().createSocket("localhost", port)) {
+                resumed.setSoTimeout(TIMEOUT_MILLIS);
+
+                assertThatThrownBy(() -> get(resumed, "/livez", "")).isNotInstanceOf(SocketTimeoutException.class);
+            }
+            assertThat(get(other, "/livez", "")).contains("HTTP/1.1 200");
         }
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * TLS with certificates from files, which may change. Connections that are made after {@link #refresh} use the new
- * files. Open connections stay open, unless the CA of the peer's certificate was removed.
+ * files. Open connections stay open, unless the peer's certificate has expired, or its CA was removed.
  */
 public final class Tls {
     private final TlsFiles files;
@@ -35,7 +36,7 @@ public final class Tls {
         this.check = check;
         this.lastFingerprint = fingerprint(files);
         this.current = read();
-        this.connections = new TrustedConnections(current.trust());
+        this.connections = new TrustedConnections(current.trust(), InstantSource.system());
     }
 
     /** An additional check of the own certificate and the CA certificates. It also runs on each reload. */
@@ -63,12 +64,14 @@ public final class Tls {
     }
 
     /**
-     * Reads the files again if they have changed, and returns whether the new content is now in use.
+     * Closes the connections whose certificates have expired, reads the files again if they have changed, and returns whether
+     * the new content is now in use.
      *
      * @throws IOException if they are invalid, with a message for users; the old content stays in use, and the next
      *     call reads the files again
      */
     public synchronized boolean refresh() throws IOException {
+        connections.closeExpired();
         List<Object> now = fingerprint(files);
         if (now.equals(lastFingerprint)) {
             return false;

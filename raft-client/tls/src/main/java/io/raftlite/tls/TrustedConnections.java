@@ -4,7 +4,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,21 +18,36 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The open connections whose peers have sent a certificate. TLS checks a certificate only in the handshake, so this class
- * checks it again when a CA is removed, and closes the connection if the certificate is no longer trusted. Thread-safe.
+ * The open connections whose peers have sent a certificate. TLS checks a certificate only in a full handshake, and not in one
+ * that resumes a session. So this class checks it again when a CA is removed or a certificate expires, and closes the
+ * connection if the certificate is no longer trusted. Thread-safe.
  */
 final class TrustedConnections {
     private static final int MIN_PRUNE_SIZE = 16;
 
-    private record Connection(List<X509Certificate> chain, BooleanSupplier isOpen, Closeable end) {}
+    private record Connection(SSLSession session, List<X509Certificate> chain, BooleanSupplier isOpen, Closeable end) {
+        private Stream<Instant> expiries() {
+            return chain.stream().map(certificate -> certificate.getNotAfter().toInstant());
+        }
+
+        /** The trust manager has the last word, because a chain may have certificates beyond the trusted CA. */
+        private boolean mayHaveExpired(Instant now) {
+            return expiries().anyMatch(now::isAfter);
+        }
+    }
 
     private final List<Connection> connections = new ArrayList<>();
+    private final InstantSource clock;
     private int pruneSize = MIN_PRUNE_SIZE;
     private X509TrustManager trust;
     private boolean wasCaRemoved;
 
-    TrustedConnections(X509TrustManager trust) {
+    /** No connection needs a check for expiry until this time has passed. */
+    private Instant nextExpiry = Instant.MAX;
+
+    TrustedConnections(X509TrustManager trust, InstantSource clock) {
         this.trust = trust;
+        this.clock = clock;
     }
 
     /** Adds a connection whose handshake is complete. */
@@ -42,20 +60,55 @@ final class TrustedConnections {
         } catch (SSLPeerUnverifiedException noCertificate) {
             return;
         }
-        Connection connection = new Connection(chain, isOpen, end);
-        X509TrustManager now;
+        Connection connection = new Connection(session, chain, isOpen, end);
+        X509TrustManager current;
         synchronized (this) {
             if (connections.size() >= pruneSize) {
                 prune();
             }
+            Instant now = now();
             connections.add(connection);
-            if (!wasCaRemoved) {
+            recordExpiry(connection, now);
+            if (!wasCaRemoved && !connection.mayHaveExpired(now)) {
                 return;
             }
-            now = trust;
+            current = trust;
         }
-        // The handshake may have begun before the CA was removed, or resumed a session from that time.
-        closeDistrusted(List.of(connection), now);
+        // The handshake may have begun while the certificate was trusted, or resumed a session from that time.
+        closeDistrusted(List.of(connection), current);
+    }
+
+    /** Trust managers count milliseconds, so a finer time could be after an expiry that they do not see yet. */
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.millis());
+    }
+
+    private void recordExpiry(Connection connection, Instant now) {
+        nextExpiry = connection
+                .expiries()
+                .filter(expiry -> !now.isAfter(expiry) && expiry.isBefore(nextExpiry))
+                .min(Comparator.naturalOrder())
+                .orElse(nextExpiry);
+    }
+
+    /** Closes the connections whose certificates have expired. It costs next to nothing until one has. */
+    void closeExpired() {
+        List<Connection> suspects;
+        X509TrustManager current;
+        synchronized (this) {
+            Instant now = now();
+            if (!now.isAfter(nextExpiry)) {
+                return;
+            }
+            prune();
+            nextExpiry = Instant.MAX;
+            connections.forEach(connection -> recordExpiry(connection, now));
+            suspects = connections.stream()
+                    .filter(connection -> connection.mayHaveExpired(now))
+                    .toList();
+            current = trust;
+        }
+        closeDistrusted(suspects, current);
     }
 
     private void prune() {
@@ -100,6 +153,8 @@ final class TrustedConnections {
     }
 
     private static void close(Connection connection) {
+        // The peer may have a new certificate, which only a full handshake shows.
+        connection.session.invalidate();
         try {
             connection.end.close();
         } catch (IOException broken) {
