@@ -2,7 +2,6 @@ package io.raftlite.node;
 
 import io.raftlite.http.Security;
 import io.raftlite.node.access.AuthenticationFilter;
-import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.AdmissionFilter;
 import io.raftlite.node.http.ConnectionLimit;
@@ -50,7 +49,7 @@ final class ClientFilters {
 
     /** Returns a handler that determines what the sender may do, and then calls {@code next}. */
     HttpHandler withRights(HttpHandler next) {
-        return access.map(tokens -> tokens.before(next)).orElse(next);
+        return access.map(tokens -> tokens.before(next)).orElseGet(() -> Requester.anybody(next));
     }
 
     /** Authenticates a request to the port against the tokens of this group. */

@@ -22,6 +22,8 @@ import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.http.Exchanges;
+import io.raftlite.node.http.Permission;
+import io.raftlite.node.http.Requester;
 import io.raftlite.node.members.MemberAddresses;
 import io.raftlite.node.members.MoveValidator;
 import io.raftlite.replica.Applied;
@@ -92,6 +94,8 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     @Override
     public CompletableFuture<ByteBuffer> take(NodeId from, ByteBuffer body, ByteBudget.Share memory) {
+        // A call may change the members.
+        Requester.ofPeer(from).require(Permission.ADMIN);
         List<Call> calls = CallReader.calls(body);
         Status status = engine.status();
         BatchResults batch = new BatchResults(memory);

@@ -13,6 +13,7 @@ import io.raftlite.node.http.Route;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.SSLSessionInfo;
+import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
@@ -44,6 +45,8 @@ public final class AuthenticationFilter {
     public static final String MEMBER = "X-Raft-Member";
 
     private static final HttpString MEMBER_HEADER = new HttpString(MEMBER);
+    private static final AttachmentKey<AuthenticationFilter> LAST_FILTER =
+            AttachmentKey.create(AuthenticationFilter.class);
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +([!-~]+) *");
 
     /** The maximum number of delayed responses; beyond it, the connections of senders with wrong tokens are closed. */
@@ -80,12 +83,12 @@ public final class AuthenticationFilter {
     }
 
     /**
-     * Returns a handler that determines the sender of a request, unless it is known already, and then calls {@code
-     * next}.
+     * Returns a handler that determines the sender of a request, unless this filter has done so already, and then calls
+     * {@code next}. What the filter of another node or group has found does not count here.
      */
     public HttpHandler before(HttpHandler next) {
         return exchange -> {
-            if (Requester.isAttached(exchange)) {
+            if (equals(exchange.putAttachment(LAST_FILTER, this))) {
                 next.handleRequest(exchange);
                 return;
             }
@@ -166,9 +169,7 @@ public final class AuthenticationFilter {
     }
 
     private void refuse(HttpServerExchange exchange, Authentication authentication) {
-        ApiResponse response = Problem.UNAUTHORIZED
-                .response(authentication.refusal, context)
-                .with(Headers.WWW_AUTHENTICATE_STRING, "Bearer");
+        ApiResponse response = Problem.UNAUTHORIZED.response(authentication.refusal, context);
         context.refusals().write(exchange, response);
         InetAddress from = exchange.getSourceAddress().getAddress();
         Duration delay = authentication.isUnknownToken && from != null ? throttle.delay(from) : Duration.ZERO;

@@ -120,8 +120,8 @@ public final class ApiDispatcher implements HttpHandler {
 
     /** Refuses a request that its sender may not send, or that it may not send now. */
     private void admit(HttpServerExchange exchange, Route route, String client) {
+        Requester.of(exchange).require(route.permission());
         if (route.permission() != Permission.NOTHING) {
-            Requester.of(exchange).rights().require(route.permission());
             requireThisCluster(exchange);
         }
         if (clients.isFull(client)) {
@@ -154,7 +154,7 @@ public final class ApiDispatcher implements HttpHandler {
         try {
             admit(exchange, route, client);
         } catch (ProblemException refused) {
-            send(exchange, Problem.ofInvalid(refused, context));
+            send(exchange, Problem.ofInvalid(refused, contextFor(exchange)));
             return;
         }
         clients.open(client);

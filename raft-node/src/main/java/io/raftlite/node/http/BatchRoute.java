@@ -40,16 +40,15 @@ public final class BatchRoute {
         this.sender = sender;
     }
 
-    /** Returns the route; empty if it takes no batches, the sender lacks the permission, or the query is invalid. */
+    /** Returns the route; empty if it takes no batches, or the query is invalid. */
     public static Optional<BatchRoute> find(Api api, Requester sender, String pathAndQuery) {
         String[] parts = pathAndQuery.split("\\?", 2);
-        if (sender.isUnauthenticated() || !PATHS.contains(parts[0])) {
+        if (!PATHS.contains(parts[0])) {
             return Optional.empty();
         }
         try {
             for (Route route : api.routes) {
                 if (route.path().equals(parts[0]) && route.method().equals("POST")) {
-                    sender.rights().require(route.permission());
                     QueryString query = QueryString.read(parts[0], parts.length > 1 ? parts[1] : "", route);
                     return Optional.of(new BatchRoute(api, route, query, sender));
                 }
@@ -68,10 +67,13 @@ public final class BatchRoute {
      * @return false if the batch is declined; then nothing was done, and {@code respond} is not called
      */
     boolean execute(String incarnation, ByteBuffer body, BiConsumer<ApiResponse, String> respond) {
+        try {
+            sender.require(route.permission());
+        } catch (ProblemException refused) {
+            return false;
+        }
         String client = sender.rights().client();
-        if (!sender.isStillValid().getAsBoolean()
-                || api.context.isOtherIncarnation(incarnation)
-                || clients.isFull(client)) {
+        if (api.context.isOtherIncarnation(incarnation) || clients.isFull(client)) {
             return false;
         }
         ByteBudget.Share memory = api.memory.requests().open(client);

@@ -220,6 +220,7 @@ public enum Problem {
             more.write(json);
         });
         return response.with(OUTCOME_HEADER, outcome.toString())
+                .with("WWW-Authenticate", this == UNAUTHORIZED ? "Bearer" : "")
                 .with("Retry-After", retryable ? String.valueOf(RETRY_AFTER_SECONDS) : "");
     }
 

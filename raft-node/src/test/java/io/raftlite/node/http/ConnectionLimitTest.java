@@ -46,7 +46,7 @@ class ConnectionLimitTest {
                 cluster.memoryBudgets(),
                 Path.of(""));
         CrossSiteFilter guard = new CrossSiteFilter(cluster.node().config().advertise(), "localhost", List.of());
-        AdmissionFilter gate = new AdmissionFilter(guard, new ConnectionLimit(2), members, pages);
+        AdmissionFilter gate = new AdmissionFilter(guard, new ConnectionLimit(2), members, Requester.anybody(pages));
         server = Undertow.builder()
                 .addHttpListener(port, "localhost")
                 .setHandler(gate)

@@ -73,7 +73,7 @@ class SlowClientMonitorTest {
                 new CrossSiteFilter(cluster.node().config().advertise(), "localhost", List.of()),
                 new ConnectionLimit(100),
                 members,
-                dispatcher);
+                Requester.anybody(dispatcher));
         server = Undertow.builder()
                 .addHttpListener(port, "localhost")
                 .setHandler(gate)

@@ -768,16 +768,20 @@ class AccessTest {
 
     @Test
     void a_refused_web_page_is_a_line_in_the_log() throws Exception {
-        HttpRequest page = HttpRequest.newBuilder(URI.create(leader.config().advertise() + "/api/v1/status"))
-                .header("Origin", "http://example.org")
-                .build();
+        List<String> lines;
+        // The other nodes have just logged a line about unauthenticated clients at this address.
+        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("A", OneNode.freePort(), 0)))) {
+            HttpRequest page = HttpRequest.newBuilder(URI.create(fresh.config().advertise() + "/api/v1/status"))
+                    .header("Origin", "http://example.org")
+                    .build();
 
-        List<String> lines = logged(() -> CLIENT.send(page, BodyHandlers.discarding()));
+            lines = logged(() -> CLIENT.send(page, BodyHandlers.discarding()));
+        }
 
         assertThat(lines)
                 .singleElement()
                 .asString()
-                .startsWith("A [ACCESS] refuses anybody at 127.0.0.1: GET /api/v1/status: 403 forbidden-origin");
+                .startsWith("A [ACCESS] refuses an unauthenticated client at 127.0.0.1: GET /api/v1/status: 403 forbidden-origin");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.FileTransfers;
 import io.raftlite.node.http.Permission;
+import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.Route;
 import io.undertow.Undertow;
 import java.io.IOException;
@@ -78,7 +79,7 @@ class ApiTransferTest {
                     Path.of("no/such/directory"));
             Undertow server = Undertow.builder()
                     .addHttpListener(port, "localhost")
-                    .setHandler(dispatcher)
+                    .setHandler(Requester.anybody(dispatcher))
                     .build();
             server.start();
             try (RawRequest restore = new RawRequest(port, "POST /api/v1/restore", HUGE_BYTES)) {
