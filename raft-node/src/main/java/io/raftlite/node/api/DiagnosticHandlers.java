@@ -36,12 +36,16 @@ final class DiagnosticHandlers {
 
     private DiagnosticHandlers() {}
 
-    static ApiResponse clients(ServedNode node) {
+    static ApiResponse clients(ServedNode node, ApiRequest request) {
         ResourceUsage used = node.resources();
         Optional<MachineReport> machine = node.report().machine();
         JsonBuilder reads = new JsonBuilder();
         machine.ifPresent(store -> store.reads().forEach(reads::put));
-        List<JsonBuilder> busiest = ConnectionLimit.ofProcess().addresses().entrySet().stream()
+        // Connections belong to no group, so their addresses are those of all tenants.
+        Map<String, Integer> addresses = request.sender().rights().isAdminOfAllGroups()
+                ? ConnectionLimit.ofProcess().addresses()
+                : Map.of();
+        List<JsonBuilder> busiest = addresses.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue(Comparator.reverseOrder())
                         .thenComparing(Map.Entry.comparingByKey()))
                 .limit(MAX_ADDRESSES)

@@ -64,9 +64,9 @@ public final class NodeApi implements HttpHandler {
                         Permission.ADMIN,
                         "GET",
                         "/api/v1/clients",
-                        blocking(node, request -> DiagnosticHandlers.clients(node))),
-                new Route(Permission.ADMIN, "GET", "/api/v1/log", DiagnosticHandlers::log, Parameter.AFTER_LINE),
-                new Route(Permission.ADMIN, "POST", "/api/v1/log", DiagnosticHandlers::setLevel),
+                        blocking(node, request -> DiagnosticHandlers.clients(node, request))),
+                new Route(Permission.ADMIN_ALL, "GET", "/api/v1/log", DiagnosticHandlers::log, Parameter.AFTER_LINE),
+                new Route(Permission.ADMIN_ALL, "POST", "/api/v1/log", DiagnosticHandlers::setLevel),
                 new Route(Permission.READ, "GET", "/", NodeApi::index),
                 new Route(
                         Permission.WRITE_ALL,
@@ -111,7 +111,7 @@ public final class NodeApi implements HttpHandler {
                 new Route(
                         Permission.READ, "GET", "/metrics", blocking(node, request -> node.metrics(request.accept()))),
                 new Route(
-                        Permission.ADMIN,
+                        Permission.ADMIN_ALL,
                         "GET",
                         "/api/v1/diagnosis",
                         blocking(node, request -> DiagnosticHandlers.of(node))),

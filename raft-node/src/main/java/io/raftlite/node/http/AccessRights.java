@@ -85,7 +85,21 @@ public record AccessRights(String name, List<Rule> rules) {
             case READ_ALL -> requireAllKeys(TokenRole.READ, ANY_KEY);
             case WRITE_ALL -> requireAllKeys(TokenRole.WRITE, ANY_KEY);
             case ADMIN -> requireAllKeys(TokenRole.ADMIN, ANY_KEY);
+            case ADMIN_ALL -> requireAdminOfAllGroups();
         }
+    }
+
+    private void requireAdminOfAllGroups() {
+        require(TokenRole.ADMIN);
+        if (!isAdminOfAllGroups()) {
+            throw forbidden("'" + name + "' is an admin of some groups, and this request concerns the whole node; use"
+                    + " a token with the role admin for all groups");
+        }
+    }
+
+    /** Returns whether the client may see and change what the groups of a node share. */
+    public boolean isAdminOfAllGroups() {
+        return rules.stream().anyMatch(rule -> rule.role == TokenRole.ADMIN && rule.group.isEmpty());
     }
 
     /**

@@ -220,7 +220,7 @@ public final class ApiDispatcher implements HttpHandler {
         try {
             ApiRequest request = request(exchange, route, body, file);
             CompletableFuture<ApiResponse> response = route.handler().apply(request);
-            return route.permission() == Permission.ADMIN
+            return route.isAdministrative()
                     ? response.whenComplete((result, failure) -> adminLog.write(exchange, request, result))
                     : response;
         } catch (IllegalArgumentException wrong) {

@@ -10,5 +10,7 @@ public enum Permission {
     /** Reading the whole state, so a token for some keys is not enough. */
     READ_ALL,
     WRITE_ALL,
-    ADMIN
+    ADMIN,
+    /** Administering the process, so an administrator of some groups is not enough. */
+    ADMIN_ALL
 }

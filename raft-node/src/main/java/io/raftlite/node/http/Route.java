@@ -37,6 +37,10 @@ public record Route(
         }
     }
 
+    boolean isAdministrative() {
+        return permission == Permission.ADMIN || permission == Permission.ADMIN_ALL;
+    }
+
     public boolean isReplacedBy(Route other) {
         return method.equals(other.method) && path.equals(other.path);
     }

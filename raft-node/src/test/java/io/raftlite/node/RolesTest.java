@@ -1,0 +1,275 @@
+package io.raftlite.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.raftlite.node.access.TokenLine;
+import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.http.BatchRoute;
+import io.raftlite.node.store.OneNode;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The table of roles and routes at a node with groups, over HTTP and on a stream of batches. The table is written out, so that
+ * it also detects a route with the wrong permission.
+ */
+class RolesTest {
+    private static final String NOBODY = "nobody";
+    private static final int DECLINED = 421;
+
+    /** The rules of each client. The group {@code orders} is a store, and {@code sums} another state machine. */
+    private static final Map<String, String> CLIENTS = new TreeMap<>(Map.of(
+            "outsider", "admin accounts=",
+            "prefix", "write app/",
+            "read", "read",
+            "write", "write",
+            "tenant", "admin orders= admin sums=",
+            "admin", "admin"));
+
+    /**
+     * Who may use which routes; {@code G} stands for both groups. The key in requests is outside the prefix, and in a batch
+     * each command is checked by itself.
+     */
+    private static final String TABLE = """
+            nobody outsider prefix read write tenant admin
+              GET /livez /readyz G/livez G/readyz G/version
+            prefix read write tenant admin
+              GET G/ G/openapi.json G/metrics G/api/v1/status G/api/v1/cluster G/api/v1/events G/api/v1/members
+              POST /groups/orders/submit /groups/orders/api/v1/submit-batch /groups/orders/api/v1/txn
+            read write tenant admin
+              GET G/api/v1/digest /groups/orders/api/v1/kv /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/watch
+              POST /groups/sums/api/v1/machine/read
+            prefix write tenant admin
+              POST G/api/v1/sessions /groups/orders/api/v1/compare-and-set
+              POST /groups/orders/api/v1/leases /groups/orders/api/v1/leases/renew
+              DELETE /groups/orders/api/v1/leases/{lease}
+            write tenant admin
+              GET /groups/orders/api/v1/locks/{name}
+              PUT /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/locks/{name}
+              POST /groups/orders/api/v1/kv/{key} /groups/sums/api/v1/machine/submit
+              DELETE /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/locks/{name}
+            tenant admin
+              GET G/api/v1/clients G/api/v1/backup /groups/orders/api/v1/leases
+              POST G/api/v1/members G/api/v1/transfer G/api/v1/snapshot G/api/v1/restore
+              DELETE /groups/orders/api/v1/leases
+            prefix read write admin
+              GET / /openapi.json /metrics /groups /api/v1/groups /api/v1/groups/{group} /api/v1/drain
+            admin
+              GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery
+              PUT /api/v1/groups/{group} /api/v1/drain
+              POST G/api/v1/log /api/v1/groups/{group} /api/v1/restore/{group} /api/v1/recover /api/v1/recovery
+              DELETE /api/v1/groups/{group} /api/v1/leftovers/{group} /api/v1/trash/{group} /api/v1/drain
+            """;
+
+    private static final Set<String> TAKE_BATCHES = Set.of(
+            "/groups/orders/api/v1/submit-batch",
+            "/groups/sums/api/v1/machine/submit",
+            "/groups/sums/api/v1/machine/read");
+
+    private static final URI ADDRESS = URI.create("http://localhost:" + OneNode.freePort());
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final Map<String, String> TOKENS = new TreeMap<>();
+
+    private static @TempDir Path directory;
+    private static RaftGroups node;
+
+    private record Row(String method, String path, List<String> allowed) {
+        private String target() {
+            return path.replace("{name}", "other%2F1").replaceAll("\\{\\w+}", "other")
+                    + (path.endsWith("/watch") ? "?key=other" : "");
+        }
+
+        @Override
+        public String toString() {
+            return method + " " + path;
+        }
+    }
+
+    private static List<Row> rows() {
+        List<Row> rows = new ArrayList<>();
+        List<String> allowed = List.of();
+        for (String line : TABLE.lines().toList()) {
+            List<String> words = List.of(line.strip().split(" "));
+            if (!line.startsWith(" ")) {
+                allowed = words;
+                continue;
+            }
+            for (String path : words.subList(1, words.size())) {
+                for (String group : path.startsWith("G") ? List.of("/groups/orders", "/groups/sums") : List.of("")) {
+                    rows.add(new Row(words.get(0), path.replaceFirst("^G", group), allowed));
+                }
+            }
+        }
+        return rows;
+    }
+
+    static Stream<String> clients() {
+        return Stream.concat(Stream.of(NOBODY), CLIENTS.keySet().stream());
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        List<String> lines = new ArrayList<>();
+        CLIENTS.forEach((name, rules) -> {
+            String token = TokenLine.newToken();
+            TOKENS.put(name, token);
+            lines.add(TokenLine.of(new AccessRights(name, TokenLine.rules(rules)), token, Optional.empty())
+                    .text());
+        });
+        node = RaftGroups.builder(NodeConfig.builder("shop", "A", Map.of("A", ADDRESS))
+                        .tokens(Files.write(directory.resolve("tokens"), lines))
+                        .data(directory.resolve("A"))
+                        .build())
+                .stores()
+                .start();
+        node.store("orders").ready().join();
+        node.group("sums", new Sum()).ready().join();
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static HttpResponse<String> send(String client, String method, String target) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(ADDRESS.resolve(target))
+                .header("Content-Type", TAKE_BATCHES.contains(target) ? BatchRoute.CONTENT_TYPE : "application/json")
+                .method(
+                        method,
+                        TAKE_BATCHES.contains(target) ? BodyPublishers.ofByteArray(batch()) : BodyPublishers.noBody())
+                .timeout(Duration.ofMinutes(1));
+        if (!client.equals(NOBODY)) {
+            request.header("Authorization", "Bearer " + TOKENS.get(client));
+        }
+        return HTTP.send(request.build(), BodyHandlers.ofString());
+    }
+
+    /** Returns the frame of a command that both state machines take. */
+    private static byte[] batch() {
+        return ByteBuffer.allocate(13)
+                .putInt(9)
+                .put((byte) 0)
+                .put("GET else".getBytes(StandardCharsets.US_ASCII))
+                .array();
+    }
+
+    @Test
+    void the_table_has_every_route() throws Exception {
+        Set<String> served = new TreeSet<>();
+        for (String prefix : List.of("", "/groups/orders", "/groups/sums")) {
+            JsonParser.parseString(
+                            send("admin", "GET", prefix + "/openapi.json").body())
+                    .getAsJsonObject()
+                    .getAsJsonObject("paths")
+                    .asMap()
+                    .forEach((path, methods) -> methods.getAsJsonObject().keySet().stream()
+                            .filter(method -> !method.equals("parameters"))
+                            .forEach(method -> served.add(method.toUpperCase(Locale.ROOT) + " " + prefix + path)));
+        }
+
+        assertThat(rows()).map(Row::toString).doesNotHaveDuplicates().containsAll(served);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void a_request_is_served_if_and_only_if_the_table_allows_it(String client) throws Exception {
+        List<String> wrong = new ArrayList<>();
+        for (Row row : rows()) {
+            // Some responses to GET have no end.
+            int status = send(client, row.method.equals("GET") ? "HEAD" : row.method, row.target())
+                    .statusCode();
+            boolean isRight = row.allowed.contains(client)
+                    ? status != 401 && status != 403
+                    : status == (client.equals(NOBODY) ? 401 : 403);
+            if (!isRight) {
+                wrong.add(row + ": " + status);
+            }
+        }
+
+        assertThat(wrong).isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void a_stream_serves_the_routes_for_batches_that_the_table_allows_and_no_other(String client) throws Exception {
+        try (Socket stream = new Socket(ADDRESS.getHost(), ADDRESS.getPort())) {
+            String head = upgrade(stream, client);
+            if (client.equals(NOBODY)) {
+                assertThat(head).startsWith("HTTP/1.1 401");
+                return;
+            }
+            for (Row row : rows()) {
+                boolean isServed = row.allowed.contains(client) && TAKE_BATCHES.contains(row.path);
+
+                assertThat(status(stream, row.target())).as(row.toString()).isEqualTo(isServed ? 200 : DECLINED);
+            }
+        }
+    }
+
+    private static String upgrade(Socket stream, String client) throws IOException {
+        stream.setSoTimeout(60_000);
+        String token = client.equals(NOBODY) ? "" : "Authorization: Bearer " + TOKENS.get(client) + "\r\n";
+        stream.getOutputStream()
+                .write(("GET /api/v1/batches HTTP/1.1\r\nHost: localhost\r\nConnection: upgrade\r\n"
+                                + "Upgrade: raft-lite-batches\r\n" + token + "\r\n")
+                        .getBytes(StandardCharsets.US_ASCII));
+        DataInputStream in = new DataInputStream(stream.getInputStream());
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) in.readByte());
+        }
+        return head.toString();
+    }
+
+    private static int status(Socket stream, String target) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream frame = new DataOutputStream(bytes);
+        frame.writeLong(0);
+        frame.writeUTF(target);
+        frame.writeUTF("");
+        frame.write(batch());
+        byte[] request = bytes.toByteArray();
+        ByteBuffer.wrap(request).putInt(request.length - Integer.BYTES);
+        stream.getOutputStream().write(request);
+        DataInputStream in = new DataInputStream(stream.getInputStream());
+        return ByteBuffer.wrap(in.readNBytes(in.readInt())).getShort(Integer.BYTES);
+    }
+
+    @Test
+    void only_an_admin_of_all_groups_sees_the_addresses_of_clients() throws Exception {
+        assertThat(send("tenant", "GET", "/groups/orders/api/v1/clients").body())
+                .contains("\"addresses\":[]");
+        assertThat(send("admin", "GET", "/groups/orders/api/v1/clients").body()).contains("\"address\":");
+    }
+}
