@@ -141,6 +141,7 @@ public final class BatchConnection {
     }
 
     private void start() {
+        IdleConnectionCloser.watch(opening.getConnection(), responses);
         check();
         connection.getSourceChannel().setReadListener(this::readable);
         connection.getSourceChannel().wakeupReads();
@@ -148,7 +149,8 @@ public final class BatchConnection {
 
     /** Closes the connection of a client that would hold memory forever. */
     private void check() {
-        if (wasIncomplete || responses.isStalled()) {
+        // A connection that another thread has evicted may have missed the removal of this timer.
+        if (wasIncomplete || responses.isStalled() || !connection.isOpen()) {
             IoUtils.safeClose(connection);
             return;
         }

@@ -14,7 +14,7 @@ import org.xnio.ssl.SslConnection;
  * Writes the responses of a {@link BatchConnection}. Those that complete together share one write. While the client does not read
  * them, its requests are not read either, which bounds their memory. Thread-safe.
  */
-final class BatchResponses {
+final class BatchResponses implements IdleConnectionCloser.Upgraded {
     private static final int KEPT_BYTES = 4 << 10;
     private static final int MAX_WRITE_BYTES = 256 << 10;
 
@@ -31,6 +31,7 @@ final class BatchResponses {
 
     private int start;
     private int inFlight;
+    private volatile long sentNanos = System.nanoTime();
 
     /** Whether the I/O thread will call {@link #write}. */
     private boolean isScheduled;
@@ -55,6 +56,7 @@ final class BatchResponses {
 
     synchronized void send(int number, ApiResponse response, String incarnation) {
         inFlight--;
+        sentNanos = System.nanoTime();
         if (isClosed) {
             return;
         }
@@ -143,6 +145,16 @@ final class BatchResponses {
             sink.suspendWrites();
             connection.getSourceChannel().wakeupReads();
         }
+    }
+
+    @Override
+    public synchronized boolean isIdle() {
+        return inFlight == 0 && !isScheduled;
+    }
+
+    @Override
+    public long sinceNanos() {
+        return sentNanos;
     }
 
     /** Returns whether the client has read too little since the last call. */

@@ -111,7 +111,7 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(Settings settings, HttpHandler handler) throws IOException {
         // Clients are refused beyond the same limit, so an idle connection is closed before that.
         int limit = ConnectionLimit.ofProcess().limit();
-        return start(settings, handler, new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT));
+        return start(settings, handler, new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT, Duration.ofMillis(IDLE_MILLIS)));
     }
 
     public static HttpServer start(Settings settings, HttpHandler next, IdleConnectionCloser open) throws IOException {

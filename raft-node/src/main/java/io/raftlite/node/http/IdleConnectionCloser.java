@@ -25,17 +25,27 @@ import org.xnio.XnioExecutor;
 /**
  * Closes idle connections, so that they do not lock out other clients: those without a first request in time, and if
  * there are too many, the one that was idle the longest. Those of members stay, and are not counted.
+ *
+ * <p>Undertow's timeout between requests ends with an upgrade, so this class also closes silent streams of batches.
  */
 final class IdleConnectionCloser {
+    /** An upgraded connection, whose requests Undertow does not see. Thread-safe. */
+    interface Upgraded {
+        /** Returns whether every request has its response, and all of them were written. */
+        boolean isIdle();
+
+        /** Returns when the last response was sent; before that, when the connection was upgraded. */
+        long sinceNanos();
+    }
+
     private final class TrackedConnection {
         private final SocketAddress from;
         private final StreamConnection connection;
-        private final XnioExecutor.Key deadline;
         private final Set<HttpServerExchange> requests = ConcurrentHashMap.newKeySet();
         private volatile long sinceNanos = System.nanoTime();
 
-        /** An upgraded connection is one long request. */
-        private volatile boolean isUpgraded;
+        private volatile XnioExecutor.Key deadline;
+        private volatile @Nullable Upgraded upgraded;
 
         private TrackedConnection(SocketAddress from, StreamConnection connection) {
             this.from = from;
@@ -47,7 +57,24 @@ final class IdleConnectionCloser {
 
         /** Returns whether all responses were sent. The rest of a request body may still be in flight. */
         private boolean isIdle() {
-            return !isUpgraded && requests.stream().allMatch(HttpServerExchange::isResponseComplete);
+            Upgraded stream = upgraded;
+            return stream != null
+                    ? stream.isIdle()
+                    : requests.stream().allMatch(HttpServerExchange::isResponseComplete);
+        }
+
+        private long idleSinceNanos() {
+            Upgraded stream = upgraded;
+            return stream != null ? stream.sinceNanos() : sinceNanos;
+        }
+
+        private void closeIfSilent() {
+            long leftNanos = streamTimeout.toNanos() - (isIdle() ? System.nanoTime() - idleSinceNanos() : 0);
+            if (leftNanos <= 0 || !connection.isOpen()) {
+                close();
+            } else {
+                deadline = connection.getIoThread().executeAfter(this::closeIfSilent, leftNanos, TimeUnit.NANOSECONDS);
+            }
         }
 
         private void close() {
@@ -65,15 +92,27 @@ final class IdleConnectionCloser {
 
     private final int limit;
     private final Duration firstRequestTimeout;
+    private final Duration streamTimeout;
     private final Map<SocketAddress, TrackedConnection> connections = new ConcurrentHashMap<>();
 
     /**
      * @param limit how many connections may be open before idle ones are closed
      * @param firstRequestTimeout the time for the first request
+     * @param streamTimeout how long an upgraded connection may be idle
      */
-    IdleConnectionCloser(int limit, Duration firstRequestTimeout) {
+    IdleConnectionCloser(int limit, Duration firstRequestTimeout, Duration streamTimeout) {
         this.limit = limit;
         this.firstRequestTimeout = firstRequestTimeout;
+        this.streamTimeout = streamTimeout;
+    }
+
+    /** Lets a stream say from now on whether its connection is idle. */
+    static void watch(ServerConnection connection, Upgraded stream) {
+        TrackedConnection tracked = connection.getAttachment(KEY);
+        if (tracked != null) {
+            tracked.upgraded = stream;
+            tracked.closeIfSilent();
+        }
     }
 
     /** Returns a listener that counts each connection before {@code next} gets it. */
@@ -96,7 +135,7 @@ final class IdleConnectionCloser {
         // The newcomer may be a member, which must get in while all clients are busy.
         connections.values().stream()
                 .filter(tracked -> tracked != newcomer && tracked.isIdle())
-                .min(Comparator.comparingLong(tracked -> tracked.sinceNanos))
+                .min(Comparator.comparingLong(TrackedConnection::idleSinceNanos))
                 .ifPresent(TrackedConnection::close);
     }
 
@@ -108,8 +147,6 @@ final class IdleConnectionCloser {
                 tracked.requests.add(exchange);
                 Exchanges.whenComplete(exchange, () -> {
                     tracked.sinceNanos = System.nanoTime();
-                    tracked.isUpgraded =
-                            exchange.isUpgrade() && exchange.getRequestPath().equals(BatchConnection.PATH);
                     tracked.requests.remove(exchange);
                     if (isOfMember(exchange)) {
                         tracked.untrack();

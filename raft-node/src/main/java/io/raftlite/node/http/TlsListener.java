@@ -96,6 +96,8 @@ final class TlsListener implements ChannelListener<StreamConnection> {
     private SslConnection encrypt(StreamConnection connection, XnioExecutor.Key deadline) {
         ssl.updateSSLContext(tls.context());
         SslConnection secure = ssl.wrapExistingConnection(connection, OptionMap.EMPTY, false);
+        // Undertow does not notice that an idle connection was closed below TLS, and would keep counting it.
+        connection.getCloseSetter().set(closed -> close(secure));
         SSLEngine engine = UndertowXnioSsl.getSslEngine(secure);
         engine.setUseClientMode(false);
         engine.setEnabledProtocols(PROTOCOLS);

@@ -30,7 +30,7 @@ class IdleConnectionCloserTest {
         return HttpServer.start(
                 new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
                 this::response,
-                new IdleConnectionCloser(limit, timeout));
+                new IdleConnectionCloser(limit, timeout, timeout));
     }
 
     private void response(HttpServerExchange exchange) {
