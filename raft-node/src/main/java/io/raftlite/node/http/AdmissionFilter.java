@@ -1,8 +1,13 @@
 package io.raftlite.node.http;
 
+import io.undertow.UndertowOptions;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
+import io.undertow.server.ServerConnection;
+import io.undertow.util.AttachmentKey;
+import io.undertow.util.Protocols;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -12,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class AdmissionFilter implements HttpHandler {
     /** Open to everybody: load balancers use any host name, and a foreign page learns nothing useful. */
     private static final Set<String> HEALTH = Set.of("/livez", "/readyz");
+
+    private static final AttachmentKey<AtomicInteger> STREAMS = AttachmentKey.create(AtomicInteger.class);
 
     private static final int MAX_IN_FLIGHT = 16_384;
 
@@ -57,9 +64,29 @@ public final class AdmissionFilter implements HttpHandler {
         } else if (inFlight.get() >= MAX_IN_FLIGHT) {
             ResponseWriter.send(
                     exchange, Problem.OVERLOADED.response(MAX_IN_FLIGHT + " requests are open already", context));
+        } else if (isOneStreamTooMany(exchange)) {
+            ResponseWriter.send(
+                    exchange, Problem.OVERLOADED.response("this connection has too many requests open", context));
         } else {
             serve(exchange);
         }
+    }
+
+    /**
+     * Counts a request of HTTP/2. Undertow announces its limit of streams, but does not enforce it. Twice as many are allowed,
+     * because a client no longer counts a request that it has canceled, while this node may still work on it.
+     */
+    private static boolean isOneStreamTooMany(HttpServerExchange exchange) {
+        if (!exchange.getProtocol().equals(Protocols.HTTP_2_0)) {
+            return false;
+        }
+        // The streams of a connection share its attachments, and its I/O thread.
+        ServerConnection connection = exchange.getConnection();
+        AtomicInteger open = Objects.requireNonNullElseGet(connection.getAttachment(STREAMS), AtomicInteger::new);
+        connection.putAttachment(STREAMS, open);
+        Exchanges.whenComplete(exchange, open::decrementAndGet);
+        int announced = connection.getUndertowOptions().get(UndertowOptions.HTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, -1);
+        return open.incrementAndGet() > 2L * announced && announced > 0;
     }
 
     private void serve(HttpServerExchange exchange) throws Exception {

@@ -48,6 +48,9 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_PARAMETERS = 32;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
+    /** The open requests of one HTTP/2 connection, which the limit on connections does not count. */
+    static final int MAX_HTTP2_STREAMS = 256;
+
     /** Leaves space for an HTTP/2 frame header in 16 KiB. */
     private static final int BUFFER_BYTES = (16 << 10) - 20;
 
@@ -66,6 +69,7 @@ public final class HttpServer implements AutoCloseable {
             .set(UndertowOptions.MAX_ENTITY_SIZE, -1L)
             .set(UndertowOptions.DECODE_URL, true)
             .set(UndertowOptions.ENABLE_HTTP2, true)
+            .set(UndertowOptions.HTTP2_SETTINGS_MAX_CONCURRENT_STREAMS, MAX_HTTP2_STREAMS)
             .getMap();
 
     private final Undertow undertow;
@@ -111,7 +115,10 @@ public final class HttpServer implements AutoCloseable {
     public static HttpServer start(Settings settings, HttpHandler handler) throws IOException {
         // Clients are refused beyond the same limit, so an idle connection is closed before that.
         int limit = ConnectionLimit.ofProcess().limit();
-        return start(settings, handler, new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT, Duration.ofMillis(IDLE_MILLIS)));
+        return start(
+                settings,
+                handler,
+                new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT, Duration.ofMillis(IDLE_MILLIS)));
     }
 
     public static HttpServer start(Settings settings, HttpHandler next, IdleConnectionCloser open) throws IOException {

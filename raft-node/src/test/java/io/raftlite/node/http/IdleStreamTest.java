@@ -46,18 +46,6 @@ class IdleStreamTest {
     @TempDir
     Path directory;
 
-    private static final class Context implements ResponseContext {
-        @Override
-        public String name() {
-            return "A";
-        }
-
-        @Override
-        public AccessDeniedLog refusals() {
-            return new AccessDeniedLog("A");
-        }
-    }
-
     private void start(boolean hasTls, int limit, Duration streamTimeout) throws IOException {
         CrossSiteFilter guard = new CrossSiteFilter(URI.create("http://localhost:" + port), "localhost", List.of());
         Route route = new Route(Permission.READ, "POST", PATH, request -> {
@@ -67,8 +55,8 @@ class IdleStreamTest {
         MemoryBudgets memory = MemoryBudgets.ofHeap();
         BatchRoute.Api api = new BatchRoute.Api(
                 List.of(route),
-                new Context(),
-                new AdmissionFilter(guard, connections, new Context(), ResponseCodeHandler.HANDLE_404),
+                new FixedContext(),
+                new AdmissionFilter(guard, connections, new FixedContext(), ResponseCodeHandler.HANDLE_404),
                 memory);
         HttpHandler streams = BatchConnection.before(
                 ResponseCodeHandler.HANDLE_404,
@@ -76,8 +64,12 @@ class IdleStreamTest {
                 memory);
         server = HttpServer.start(
                 new HttpServer.Settings(
-                        "localhost", port, hasTls ? Optional.of(tls()) : Optional.empty(), false, Duration.ofSeconds(5)),
-                new AdmissionFilter(guard, connections, new Context(), Requester.anybody(streams)),
+                        "localhost",
+                        port,
+                        hasTls ? Optional.of(tls()) : Optional.empty(),
+                        false,
+                        Duration.ofSeconds(5)),
+                new AdmissionFilter(guard, connections, new FixedContext(), Requester.anybody(streams)),
                 new IdleConnectionCloser(limit, LONG, streamTimeout));
     }
 

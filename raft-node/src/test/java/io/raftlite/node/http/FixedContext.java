@@ -1,0 +1,16 @@
+package io.raftlite.node.http;
+
+/** The context of responses in tests without a node. */
+final class FixedContext implements ResponseContext {
+    private final AccessDeniedLog refusals = new AccessDeniedLog("A");
+
+    @Override
+    public String name() {
+        return "A";
+    }
+
+    @Override
+    public AccessDeniedLog refusals() {
+        return refusals;
+    }
+}
