@@ -120,7 +120,9 @@ public enum Problem {
     /** The placeholder for the key in a hint. */
     private static final String KEY = "KEY";
 
-    private static final Pattern PLAIN = Pattern.compile("[\\w.:/@%+,-]+");
+    private static final Pattern PLAIN = Pattern.compile("[\\w.:/@%+,-]{1,1024}");
+
+    private static final int MAX_DETAIL_CHARACTERS = 4_096;
 
     private final int status;
     private final String code;
@@ -211,7 +213,8 @@ public enum Problem {
             json.name("type").value("urn:raft-lite:problem:" + code);
             json.name("title").value(title);
             json.name("status").value(status);
-            json.name("detail").value(detail);
+            // A failed comparison is a result: its detail may have the current value, which clients read.
+            json.name("detail").value(this == COMPARE_FAILED ? detail : shortened(detail));
             json.name("code").value(code);
             JsonBuilder.write(json.name("leader"), context.leader());
             json.name("outcome").value(outcome.toString());
@@ -222,6 +225,17 @@ public enum Problem {
         return response.with(OUTCOME_HEADER, outcome.toString())
                 .with("WWW-Authenticate", this == UNAUTHORIZED ? "Bearer" : "")
                 .with("Retry-After", retryable ? String.valueOf(RETRY_AFTER_SECONDS) : "");
+    }
+
+    /** Omits the middle of a detail that quotes a long input; its ends say what is wrong and what to do. */
+    public static String shortened(String detail) {
+        if (detail.length() <= MAX_DETAIL_CHARACTERS) {
+            return detail;
+        }
+        // Each end takes at most half of the characters, and no surrogate pair is split.
+        int kept = MAX_DETAIL_CHARACTERS / 4 - 1;
+        return detail.substring(0, detail.offsetByCodePoints(0, kept)) + "…"
+                + detail.substring(detail.offsetByCodePoints(detail.length(), -kept));
     }
 
     /** Creates the document for a request that ended with {@code failure}. */

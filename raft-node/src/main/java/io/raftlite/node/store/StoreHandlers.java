@@ -246,7 +246,8 @@ final class StoreHandlers {
             Reply reply = Reply.decode(applied.result());
             ApiResponse response = reply.outcome() == Reply.Outcome.OK
                     ? done(reply, applied)
-                    : Problem.COMPARE_FAILED.response("the key '" + key + "' has not the expected value", members, key);
+                    : Problem.COMPARE_FAILED.response(
+                            Problem.shortened("the key '" + key + "' has not the expected value"), members, key);
             return StoreWrites.marked(response, applied);
         });
     }

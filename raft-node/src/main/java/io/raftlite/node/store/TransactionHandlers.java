@@ -90,7 +90,7 @@ final class TransactionHandlers {
                         members);
             default ->
                 Problem.COMPARE_FAILED.response(
-                        items.isEmpty() ? "a condition does not hold" : sentence(items),
+                        items.isEmpty() ? "a condition does not hold" : Problem.shortened(sentence(items)),
                         members,
                         new JsonBuilder()
                                 .put(
