@@ -6,6 +6,8 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.core.AppenderBase;
 import io.raftlite.node.api.ProcessLog;
+import io.raftlite.node.http.AccessDeniedLog;
+import io.raftlite.node.http.AdminLog;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -95,6 +97,9 @@ final class RecentLogLines extends AppenderBase<ILoggingEvent> implements Proces
     @Override
     public void level(String level) {
         LogSetup.requireKnown(level, "text");
+        // No request may switch off the lines that record requests, least of all its own.
+        LogbackSetup.level(AdminLog.class.getName(), "info");
+        LogbackSetup.level(AccessDeniedLog.class.getName(), "warn");
         LogbackSetup.level(LogbackSetup.PROGRAM_LOGGER, level);
     }
 }

@@ -70,7 +70,7 @@ public final class AccessDeniedLog {
                 + AdminLog.line(ApiDispatcher.loggedPath(exchange), AdminLog.MAX_CHARACTERS);
     }
 
-    private static boolean isRefusal(int status) {
+    static boolean isRefusal(int status) {
         return status == Problem.UNAUTHORIZED.status() || status == Problem.FORBIDDEN.status();
     }
 

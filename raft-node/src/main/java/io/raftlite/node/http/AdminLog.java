@@ -1,14 +1,16 @@
 package io.raftlite.node.http;
 
 import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Methods;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes a line for each request that only an admin may send: who, from where, what, and with which result. */
-final class AdminLog {
+public final class AdminLog {
     private static final Logger logger = LoggerFactory.getLogger(AdminLog.class);
     static final int MAX_CHARACTERS = 200;
 
@@ -29,12 +31,14 @@ final class AdminLog {
     /**
      * Writes the line, unless the last one was the same within a minute, and nothing was changed.
      *
+     * @param request empty if it was refused before it was read
      * @param response null if the request failed with an exception
      */
-    void write(HttpServerExchange exchange, ApiRequest request, @Nullable ApiResponse response) {
+    void write(HttpServerExchange exchange, Optional<ApiRequest> request, @Nullable ApiResponse response) {
         String line = line(exchange, request, response);
-        boolean isChange =
-                response != null && response.isSuccess() && !request.method().equals("GET");
+        boolean isChange = response != null
+                && response.isSuccess()
+                && !exchange.getRequestMethod().equals(Methods.GET);
         if (isChange || isNew(line)) {
             logger.info("{} [ADMIN] {}", node, line);
         }
@@ -50,12 +54,14 @@ final class AdminLog {
         return true;
     }
 
-    private static String line(HttpServerExchange exchange, ApiRequest request, @Nullable ApiResponse response) {
-        return request.sender()
+    private static String line(
+            HttpServerExchange exchange, Optional<ApiRequest> request, @Nullable ApiResponse response) {
+        return Requester.of(exchange).at(exchange)
                 // The rest of the query is not logged, because it may contain a secret.
-                + ": " + request.method() + " " + exchange.getRequestPath()
-                + (request.has(Parameter.FORCE) ? "?force" : "")
-                + body(request) + ": " + (response == null ? Problem.INTERNAL.code() : result(response));
+                + ": " + exchange.getRequestMethod() + " " + line(exchange.getRequestPath(), MAX_CHARACTERS)
+                + (request.filter(read -> read.has(Parameter.FORCE)).isPresent() ? "?force" : "")
+                + request.map(AdminLog::body).orElse("") + ": "
+                + (response == null ? Problem.INTERNAL.code() : result(response));
     }
 
     private static String body(ApiRequest request) {

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -154,7 +155,7 @@ public final class ApiDispatcher implements HttpHandler {
         try {
             admit(exchange, route, client);
         } catch (ProblemException refused) {
-            send(exchange, Problem.ofInvalid(refused, contextFor(exchange)));
+            refuse(exchange, route, Problem.ofInvalid(refused, contextFor(exchange)));
             return;
         }
         clients.open(client);
@@ -180,15 +181,16 @@ public final class ApiDispatcher implements HttpHandler {
 
             @Override
             public void tooLarge() {
-                send(
+                refuse(
                         exchange,
+                        route,
                         Problem.TOO_LARGE.response(
                                 "the body has more than " + MAX_BODY_BYTES + " bytes", contextFor(exchange)));
             }
 
             @Override
             public void overloaded() {
-                send(exchange, Problem.OVERLOADED.response(MemoryBudgets.FULL, contextFor(exchange)));
+                refuse(exchange, route, Problem.OVERLOADED.response(MemoryBudgets.FULL, contextFor(exchange)));
             }
         });
         reader.read(MAX_BODY_SECONDS);
@@ -198,13 +200,29 @@ public final class ApiDispatcher implements HttpHandler {
     private void receiveUpload(HttpServerExchange exchange, ByteBudget.Share responseMemory, Route route) {
         Optional<ApiResponse> refusal = refusal(exchange, route);
         if (refusal.isPresent()) {
-            send(exchange, refusal.get());
-        } else {
-            transfers.receive(
-                    exchange,
-                    file -> handle(exchange, route, new byte[0], Optional.of(file)),
-                    response -> sendWhenComplete(exchange, responseMemory, response));
+            refuse(exchange, route, refusal.get());
+            return;
         }
+        AtomicBoolean isHandled = new AtomicBoolean();
+        transfers.receive(
+                exchange,
+                file -> {
+                    isHandled.set(true);
+                    return handle(exchange, route, new byte[0], Optional.of(file));
+                },
+                response -> sendWhenComplete(
+                        exchange,
+                        responseMemory,
+                        isHandled.get() ? response : audited(exchange, route, Optional.empty(), response)));
+    }
+
+    /** Responds to a request that does not reach its handler. */
+    private void refuse(HttpServerExchange exchange, Route route, ApiResponse response) {
+        // A sender without the permission could flood the log of administrators; AccessDeniedLog limits its lines.
+        if (route.isAdministrative() && !AccessDeniedLog.isRefusal(response.status())) {
+            adminLog.write(exchange, Optional.empty(), response);
+        }
+        send(exchange, response);
     }
 
     private Optional<ApiResponse> refusal(HttpServerExchange exchange, Route route) {
@@ -217,15 +235,27 @@ public final class ApiDispatcher implements HttpHandler {
 
     private CompletableFuture<ApiResponse> handle(
             HttpServerExchange exchange, Route route, byte[] body, Optional<Path> file) {
+        Optional<ApiRequest> request = Optional.empty();
+        CompletableFuture<ApiResponse> response;
         try {
-            ApiRequest request = request(exchange, route, body, file);
-            CompletableFuture<ApiResponse> response = route.handler().apply(request);
-            return route.isAdministrative()
-                    ? response.whenComplete((result, failure) -> adminLog.write(exchange, request, result))
-                    : response;
+            request = Optional.of(request(exchange, route, body, file));
+            response = route.handler().apply(request.get());
         } catch (IllegalArgumentException wrong) {
-            return completedFuture(Problem.ofInvalid(wrong, contextFor(exchange)));
+            response = completedFuture(Problem.ofInvalid(wrong, contextFor(exchange)));
+        } catch (RuntimeException bug) {
+            response = CompletableFuture.failedFuture(bug);
         }
+        return audited(exchange, route, request, response);
+    }
+
+    private CompletableFuture<ApiResponse> audited(
+            HttpServerExchange exchange,
+            Route route,
+            Optional<ApiRequest> request,
+            CompletableFuture<ApiResponse> response) {
+        return route.isAdministrative()
+                ? response.whenComplete((result, failure) -> adminLog.write(exchange, request, result))
+                : response;
     }
 
     private void sendWhenComplete(

@@ -57,7 +57,7 @@ public final class FileTransfers {
             Consumer<CompletableFuture<ApiResponse>> respond) {
         ByteBudget.Share slot = budgets.uploads().open();
         if (!slot.take(1)) {
-            ResponseWriter.send(exchange, tooMany("restores"));
+            respond.accept(CompletableFuture.completedFuture(tooMany("restores")));
             return;
         }
         AtomicLong received = new AtomicLong();

@@ -2,12 +2,16 @@ package io.raftlite.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import io.raftlite.node.api.ProcessLog;
+import io.raftlite.node.http.AccessDeniedLog;
+import io.raftlite.node.http.AdminLog;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import org.slf4j.MarkerFactory;
 
 class RecentLogLinesTest {
@@ -44,6 +48,25 @@ class RecentLogLinesTest {
         assertThat(lines.after(0).lines().get(0))
                 .contains("path=/api/v1/kv/…", "java.io.IOException", "RecentLogLinesTest");
         assertThat(lines.after(0).lines().get(2)).endsWith("ERROR a line of io.undertow.request");
+    }
+
+    @Test
+    void a_new_level_does_not_switch_off_the_audit_lines() {
+        Logger program = (Logger) LoggerFactory.getLogger(LogbackSetup.PROGRAM_LOGGER);
+        Logger admin = (Logger) LoggerFactory.getLogger(AdminLog.class);
+        Logger denied = (Logger) LoggerFactory.getLogger(AccessDeniedLog.class);
+        Level before = program.getLevel();
+        try {
+            lines.level("error");
+
+            assertThat(program.isWarnEnabled()).isFalse();
+            assertThat(admin.isInfoEnabled()).isTrue();
+            assertThat(denied.isWarnEnabled()).isTrue();
+        } finally {
+            program.setLevel(before);
+            admin.setLevel(null);
+            denied.setLevel(null);
+        }
     }
 
     @Test

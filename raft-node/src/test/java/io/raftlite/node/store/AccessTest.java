@@ -722,6 +722,23 @@ class AccessTest {
     }
 
     @Test
+    void a_malformed_administrative_request_is_a_line_in_the_log_too() throws Exception {
+        List<String> lines = logged(() -> {
+            send(leader, "admin", "POST", "/api/v1/members", "no\nJSON");
+            send(leader, "admin", "POST", "/api/v1/snapshot?ttl=1s", "");
+            send(leader, "admin", "POST", "/api/v1/restore?force=perhaps", "");
+            send(leader, "admin", "POST", "/api/v1/transfer", " ".repeat((8 << 20) + 1));
+        });
+
+        assertThat(lines)
+                .containsExactly(
+                        "A [ADMIN] admin at 127.0.0.1: POST /api/v1/members no JSON: 400 malformed",
+                        "A [ADMIN] admin at 127.0.0.1: POST /api/v1/snapshot: 400 malformed",
+                        "A [ADMIN] admin at 127.0.0.1: POST /api/v1/restore: 400 malformed",
+                        "A [ADMIN] admin at 127.0.0.1: POST /api/v1/transfer: 413 too-large");
+    }
+
+    @Test
     void a_change_is_a_line_in_the_log_without_the_value() throws Exception {
         String transaction =
                 "{\"then\":[{\"set\":\"app/a\",\"value\":\"VALUE\"},{\"delete\":\"app/b\"},{\"get\":\"app/c\"}]}";
@@ -781,7 +798,8 @@ class AccessTest {
         assertThat(lines)
                 .singleElement()
                 .asString()
-                .startsWith("A [ACCESS] refuses an unauthenticated client at 127.0.0.1: GET /api/v1/status: 403 forbidden-origin");
+                .startsWith(
+                        "A [ACCESS] refuses an unauthenticated client at 127.0.0.1: GET /api/v1/status: 403 forbidden-origin");
     }
 
     @Test
