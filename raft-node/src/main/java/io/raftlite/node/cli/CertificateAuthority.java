@@ -17,6 +17,7 @@ import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -36,6 +37,9 @@ final class CertificateAuthority {
     private static final int VALID_DAYS = 365;
     /** The CA is valid for longer, because replacing it takes three steps at every node and client. */
     private static final int CA_VALID_DAYS = 3650;
+
+    /** A new certificate is also valid on machines whose clocks are this far behind. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
 
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -115,7 +119,7 @@ final class CertificateAuthority {
                     der(INTEGER, serialNumber.toByteArray()),
                     algorithm,
                     issuer.getEncoded(),
-                    der(SEQUENCE, time(now), time(now.plusDays(days))),
+                    der(SEQUENCE, time(now.minus(CLOCK_SKEW)), time(now.plusDays(days))),
                     subject.getEncoded(),
                     keys.getPublic().getEncoded(),
                     der(EXTENSIONS, der(SEQUENCE, extensions.toArray(byte[][]::new))));

@@ -10,6 +10,8 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +52,15 @@ class CertsCommandTest {
         assertThat(node.get(0).getSubjectAlternativeNames()).containsExactly(List.of(7, "10.0.0.1"));
         assertThat(node.get(0).getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2");
         assertThat(client.getExtendedKeyUsage()).containsExactly("1.3.6.1.5.5.7.3.2");
+    }
+
+    @Test
+    void new_certificates_are_valid_where_the_clock_is_some_minutes_behind() throws Exception {
+        List<X509Certificate> chain = issue(directory, "A=10.0.0.1");
+        Instant behind = Instant.now().minus(Duration.ofMinutes(9));
+
+        assertThat(chain).hasSize(2).allSatisfy(certificate -> assertThat(certificate.getNotBefore())
+                .isBefore(behind));
     }
 
     @Test
