@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftlite.endtoend.BankNode.Request;
+import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.ClusterSimulation;
 import io.raftlite.sim.Lots;
@@ -15,7 +16,11 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +99,26 @@ class BankMachinesTest {
                 .run();
 
         assertThat(report.snapshots()).isPositive();
+    }
+
+    @Test
+    void a_sync_of_sqlite_writes_and_keeps_the_schema_version_of_the_application() throws Exception {
+        DurableStateMachine bank =
+                (DurableStateMachine) machine(BankCluster.SQLITE, page()).get();
+        Path data = Files.createDirectory(directory.resolve("data"));
+        bank.open(data);
+        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + data.resolve("bank.db"));
+                Statement statement = db.createStatement()) {
+            statement.execute("PRAGMA user_version = 7");
+            long walBytes = Files.size(data.resolve("bank.db-wal"));
+
+            bank.sync();
+
+            assertThat(Files.size(data.resolve("bank.db-wal"))).isGreaterThan(walBytes);
+            assertThat(statement.executeQuery("PRAGMA user_version").getLong(1)).isEqualTo(7);
+        } finally {
+            bank.close();
+        }
     }
 
     @Test
