@@ -84,7 +84,7 @@
         <jmh.version>1.37</jmh.version>
         <jspecify.version>1.0.0</jspecify.version>
         <junit.version>5.14.4</junit.version>
-        <logback.version>1.5.38</logback.version>
+        <logback.version>1.6.8</logback.version>
         <mockito.version>5.24.0</mockito.version>
         <nullaway.version>0.12.7</nullaway.version>
         <okhttp.version>5.5.1</okhttp.version>
