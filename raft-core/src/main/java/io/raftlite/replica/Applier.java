@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -37,17 +38,20 @@ final class Applier {
     private final StateMachine machine;
     private final Optional<DurableState> database;
     private final LongSupplier restoreIndex;
-    private Sessions sessions = new Sessions();
+    private final SessionMemory memory;
+    private Sessions sessions;
     private long appliedIndex;
     private long timeMillis;
     private boolean failed;
 
     Applier(StateMachine machine) {
-        this(machine, Optional.empty(), () -> 0);
+        this(machine, Optional.empty(), () -> 0, SessionMemory.UNLIMITED);
     }
 
     /** See {@link Replica.Options}. */
-    Applier(StateMachine machine, Optional<DurableState> database, LongSupplier restoreIndex) {
+    Applier(StateMachine machine, Optional<DurableState> database, LongSupplier restoreIndex, SessionMemory memory) {
+        this.memory = memory;
+        this.sessions = new Sessions(memory);
         this.restoreIndex = restoreIndex;
         this.database = database;
         this.machine = machine;
@@ -239,9 +243,8 @@ final class Applier {
         return new Applied(ByteBuffer.allocate(Long.BYTES).putLong(0, number), appliedIndex, term);
     }
 
-    /** Returns the number of sessions that are remembered. */
-    int sessions() {
-        return sessions.count();
+    Sessions.Usage usage() {
+        return sessions.usage();
     }
 
     long appliedIndex() {
@@ -264,12 +267,22 @@ final class Applier {
         onDatabase(new EntryId(appliedIndex, 0), state -> state.sync(index, index > appliedIndex));
         Sessions.Captured heldSessions = sessions.capture();
         Snapshot heldMachine = Objects.requireNonNull(machine.snapshot(), "snapshot returned null");
-        return new Captured(index, timeMillis, new ReleaseOnceSnapshot(heldMachine.after(out -> {
-            DataOutputStream data = new DataOutputStream(out);
-            data.writeByte(hasDatabase() ? REFERENCE_FORMAT : FORMAT);
-            heldSessions.writeTo(data, recent);
-            data.flush();
-        })));
+        Runnable endHold = memory.hold();
+        Snapshot head = new Snapshot() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                DataOutputStream data = new DataOutputStream(out);
+                data.writeByte(hasDatabase() ? REFERENCE_FORMAT : FORMAT);
+                heldSessions.writeTo(data, recent);
+                data.flush();
+            }
+
+            @Override
+            public void release() {
+                endHold.run();
+            }
+        };
+        return new Captured(index, timeMillis, new ReleaseOnceSnapshot(heldMachine.after(head)));
     }
 
     /** Continues after the target of a jump, with the same state. */
@@ -289,7 +302,8 @@ final class Applier {
             } else if (format != FORMAT) {
                 throw new IOException("it has the unknown format " + format + ": it was written by a newer version");
             }
-            sessions = Sessions.readFrom(in, recent);
+            sessions.clear();
+            sessions = Sessions.readFrom(in, recent, memory);
             machine.restore(snapshot.index(), in);
         } catch (IOException | RuntimeException | Error cause) {
             failed = true;

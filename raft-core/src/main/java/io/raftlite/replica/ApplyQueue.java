@@ -50,7 +50,7 @@ final class ApplyQueue {
     private long loadingTo;
     private long loads;
     private boolean serving;
-    private int sessions;
+    private Sessions.Usage usage = new Sessions.Usage(0, 0, 0);
     private int restores;
     private Optional<Ready.Apply> deferred = Optional.empty();
 
@@ -178,10 +178,10 @@ final class ApplyQueue {
             // The futures are completed before the loop is notified, so that commands which clients send in reaction
             // join the next batch.
             applier.apply(entries, waiting, workers.completer());
-            int remembered = applier.sessions();
+            Sessions.Usage remembered = applier.usage();
             boolean needsSnapshot = applier.needsSnapshot();
             workers.loop().execute(() -> {
-                sessions = remembered;
+                usage = remembered;
                 if (needsSnapshot) {
                     snapshots.makeDue();
                 }
@@ -262,10 +262,10 @@ final class ApplyQueue {
                 throw new Applier.ApplyFailedException(snapshot.last(), unreadable);
             }
             RecentKeys recent = applier.restore(snapshot, content);
-            int remembered = applier.sessions();
+            Sessions.Usage remembered = applier.usage();
             workers.loop().execute(() -> {
                 keys.restored(snapshot, recent);
-                sessions = remembered;
+                usage = remembered;
                 snapshots.restored(content.count());
                 raft.applied(snapshot.index());
                 restores--;
@@ -278,9 +278,9 @@ final class ApplyQueue {
         });
     }
 
-    /** Returns the number of sessions after the entries that were reported as applied. */
-    int sessions() {
-        return sessions;
+    /** Returns what the sessions take after the entries that were reported as applied. */
+    Sessions.Usage usage() {
+        return usage;
     }
 
     /**

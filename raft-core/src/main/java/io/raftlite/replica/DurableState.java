@@ -186,7 +186,7 @@ public final class DurableState implements StateMachine {
                 if (damage.isPresent()) {
                     throw new IllegalStateException("the database cannot be read: " + damage.get(), damage.get());
                 }
-                return new Applier(this, Optional.of(this), () -> 0)
+                return new Applier(this, Optional.of(this), () -> 0, SessionMemory.UNLIMITED)
                         .capture(new RecentKeys())
                         .content();
             } finally {

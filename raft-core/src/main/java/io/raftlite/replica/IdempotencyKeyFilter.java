@@ -44,6 +44,7 @@ final class IdempotencyKeyFilter {
     private final Raft raft;
     private final Clock clock;
     private final ProposalBatcher proposals;
+    private final SessionMemory memory;
     private int maxKeys = DEFAULT_MAX_KEYS;
 
     private RecentKeys recent = new RecentKeys();
@@ -65,7 +66,8 @@ final class IdempotencyKeyFilter {
     /** The keys that were proposed in {@code term}, and are neither refused nor known to be committed, with their clients. */
     private final Map<KeyHash, Long> inFlight = new HashMap<>();
 
-    IdempotencyKeyFilter(Raft raft, Clock clock, ProposalBatcher proposals) {
+    IdempotencyKeyFilter(Raft raft, Clock clock, ProposalBatcher proposals, SessionMemory memory) {
+        this.memory = memory;
         this.raft = raft;
         this.clock = clock;
         this.proposals = proposals;
@@ -122,6 +124,11 @@ final class IdempotencyKeyFilter {
     /** Returns whether a key that belongs to one client was ever committed. */
     boolean hasOwned() {
         return recent.hasOwned();
+    }
+
+    /** Returns the heap that the recent keys take. */
+    long heapBytes() {
+        return (long) RecentKeyBucket.KEY_BYTES * recent.size();
     }
 
     RecentKeys recent() {
@@ -221,7 +228,9 @@ final class IdempotencyKeyFilter {
      */
     private boolean isFull(long client) {
         int free = maxKeys - recent.size();
-        return free <= 0 || (client != Sender.NO_CLIENT && recent.count(client) / SHARE >= free);
+        return free <= 0
+                || !memory.hasCapacityForKeys()
+                || (client != Sender.NO_CLIENT && recent.count(client) / SHARE >= free);
     }
 
     /** Returns the log time of the last entry that is known. Thread-safe. */
@@ -243,8 +252,8 @@ final class IdempotencyKeyFilter {
 
     private static RaftException tooMany() {
         return new RaftException.Overloaded(
-                "there is no capacity to remember another idempotency key of this client for the promised time; use a session;"
-                        + " nothing was done");
+                "there is no capacity to remember another idempotency key of this client for the promised time; use a session,"
+                        + " or give the nodes a larger heap; nothing was done");
     }
 
     /** Returns why a command is refused: {@code refusal}, unless it was applied before. */

@@ -18,13 +18,29 @@ final class KeyedResults {
 
     private static final int MIN_SLOTS = 4;
 
-    private final Map<String, KeyedResult> byKey = new HashMap<>();
+    // The heap of a key besides its characters and its result: a record, a string and an entry in the map. And that of
+    // a slot in
+    // the ring and in the table of the map.
+    private static final int KEY_BYTES = 40 + 44 + 32;
+    private static final int SLOT_BYTES = 12;
+
+    private Map<String, KeyedResult> byKey = new HashMap<>();
 
     /** The results, each in the slot of its number. A snapshot copies an array faster than a map. */
     private @Nullable KeyedResult[] ring = new KeyedResult[MIN_SLOTS];
 
     private long first;
     private long next;
+    private long keyBytes;
+
+    /** Returns the heap that the keys and their results take. */
+    long heapBytes() {
+        return keyBytes + (long) SLOT_BYTES * ring.length;
+    }
+
+    private static long heapBytes(String key, StoredResult stored) {
+        return (long) KEY_BYTES + key.length() + stored.heapBytes();
+    }
 
     int size() {
         return (int) (next - first);
@@ -52,6 +68,7 @@ final class KeyedResults {
             all.forEach(result -> ring[slot(result.number)] = result);
         }
         put(new KeyedResult(key, timeMillis, stored, next++, 0));
+        keyBytes += heapBytes(key, stored);
     }
 
     private void put(KeyedResult result) {
@@ -69,6 +86,12 @@ final class KeyedResults {
         if (oldest != null) {
             byKey.remove(oldest.key);
             ring[slot(first++)] = null;
+            keyBytes -= heapBytes(oldest.key, oldest.stored);
+        }
+        if (size() == 0 && ring.length > MIN_SLOTS) {
+            // Neither table shrinks by itself.
+            ring = new KeyedResult[MIN_SLOTS];
+            byKey = new HashMap<>();
         }
     }
 

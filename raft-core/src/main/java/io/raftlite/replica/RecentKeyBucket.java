@@ -9,6 +9,9 @@ import java.util.function.Consumer;
  * average, half as much as the objects of a {@code HashSet} would take for their headers alone.
  */
 final class RecentKeyBucket {
+    /** The heap of a key, with its part of the free slots. */
+    static final int KEY_BYTES = 32;
+
     private static final int MIN_SLOTS = 64;
 
     /** The log times of the first and the last command in this bucket. */

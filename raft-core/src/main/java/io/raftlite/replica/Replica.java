@@ -60,8 +60,15 @@ public final class Replica {
      * @param database the open state of a {@link DurableStateMachine}: the replica's machine, or what that passes its commands to
      * @param restoreIndex returns the index of the last command that has replaced the machine's whole state, as a restore does; 0
      *     if it has applied none. Earlier commands are refused if they are repeated. Called on the applier's thread
+     * @param memory limits the heap for sessions, idempotency keys and their results
      */
-    public record Options(LogLimit lines, Optional<DurableState> database, LongSupplier restoreIndex) {
+    public record Options(
+            LogLimit lines, Optional<DurableState> database, LongSupplier restoreIndex, SessionMemory memory) {
+        /** Creates the options for a replica whose sessions may take any part of the heap. */
+        public Options(LogLimit lines, Optional<DurableState> database, LongSupplier restoreIndex) {
+            this(lines, database, restoreIndex, SessionMemory.UNLIMITED);
+        }
+
         /** Creates the options for a machine that restores no backups. */
         public Options(LogLimit lines, Optional<DurableState> database) {
             this(lines, database, () -> 0);
@@ -82,6 +89,7 @@ public final class Replica {
     private final CompletionBatch completions = new CompletionBatch();
     private final ProposalBatcher proposals;
     private final IdempotencyKeyFilter keys;
+    private final SessionMemory memory;
     private final SubmissionQueue submissions;
     private final Runnable tick = this::doTick;
     private final Runnable flush = this::doFlush;
@@ -129,7 +137,8 @@ public final class Replica {
                     + " machine and in its options; RaftNode of raft-node does that");
         }
         LogLimit lines = options.lines();
-        Applier applier = new Applier(machine, options.database(), options.restoreIndex());
+        this.memory = options.memory();
+        Applier applier = new Applier(machine, options.database(), options.restoreIndex(), memory);
         this.config = config;
         this.raft = new Raft(config, recovered, transport, clock, lines::takeLine);
         this.clock = clock;
@@ -140,8 +149,9 @@ public final class Replica {
         this.snapshots =
                 new SnapshotTaker(config, raft, clock, storage, completions, lines, applier, this.workers.applier());
         this.proposals = new ProposalBatcher(config, raft, clock, requests);
-        this.keys = new IdempotencyKeyFilter(raft, clock, proposals);
-        this.submissions = new SubmissionQueue(config, raft, clock, machine, keys, proposals, requests, completions);
+        this.keys = new IdempotencyKeyFilter(raft, clock, proposals, memory);
+        this.submissions =
+                new SubmissionQueue(config, raft, clock, machine, keys, memory, proposals, requests, completions);
         this.commits = new CommitLogger(config.name(), config.hidesCommands(), clock, raft::status, lines);
         this.queue = new ApplyQueue(
                 config,
@@ -361,7 +371,15 @@ public final class Replica {
         if (payload.hasRemaining()) {
             payload.putLong(0, owner);
         }
-        ifAccepted(future, () -> submissions.submit(new Proposal(Entry.Type.REGISTER, payload), future));
+        ifAccepted(future, () -> submissions.register(new Proposal(Entry.Type.REGISTER, payload), future));
+    }
+
+    /**
+     * Makes all members forget the sessions and idempotency keys that have expired, which they do only when they apply an entry.
+     * The entry opens a session that nobody uses, because members of every release know such entries.
+     */
+    public void expireSessions(CompletableFuture<Applied> future) {
+        ifAccepted(future, () -> submissions.submit(new Proposal(Entry.Type.REGISTER, ByteBuffer.allocate(0)), future));
     }
 
     /**
@@ -549,6 +567,7 @@ public final class Replica {
         dispatcher.dispatch(raft.ready());
         queue.serveReads();
         queue.takeSnapshot();
+        memory.count(queue.usage().keyBytes() + keys.heapBytes(), queue.usage().sessionBytes());
         if (raft.halted().isPresent()) {
             halt(raft.halted().get());
         }
@@ -581,7 +600,7 @@ public final class Replica {
 
     /** Returns how many sessions of clients the replicated state remembers. */
     public int sessions() {
-        return queue.sessions();
+        return queue.usage().sessions();
     }
 
     /**

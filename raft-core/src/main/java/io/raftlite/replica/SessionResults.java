@@ -19,12 +19,18 @@ final class SessionResults {
     private static final int MIN_SLOTS = 16;
     private static final int MAX_SLOTS = Sessions.MAX_RESULTS;
 
+    // The heap of an empty session without its slots, of a slot, and of an entry in the map.
+    private static final int SESSION_BYTES = 240;
+    private static final int SLOT_BYTES = 12;
+    private static final int MAP_ENTRY_BYTES = 64;
+
     private long[] numbers = new long[MIN_SLOTS];
     /** The results by slot; null where a slot is free. */
     private @Nullable StoredResult[] ring = new StoredResult[MIN_SLOTS];
 
     private final Map<Long, StoredResult> others = new HashMap<>();
     private int size;
+    private long resultBytes;
 
     SessionResults copy() {
         SessionResults copy = new SessionResults();
@@ -32,11 +38,17 @@ final class SessionResults {
         copy.ring = ring.clone();
         copy.others.putAll(others);
         copy.size = size;
+        copy.resultBytes = resultBytes;
         return copy;
     }
 
     int size() {
         return size;
+    }
+
+    /** Returns the heap that a session with these results takes. */
+    long heapBytes() {
+        return SESSION_BYTES + (long) SLOT_BYTES * ring.length + (long) MAP_ENTRY_BYTES * others.size() + resultBytes;
     }
 
     private int slot(long sequence) {
@@ -59,6 +71,7 @@ final class SessionResults {
             grow();
         }
         size++;
+        resultBytes += result.heapBytes();
         int slot = slot(sequence);
         if (ring[slot] == null) {
             numbers[slot] = sequence;
@@ -74,6 +87,7 @@ final class SessionResults {
         ring = new StoredResult[numbers.length];
         others.clear();
         size = 0;
+        resultBytes = 0;
         all.forEach(this::put);
     }
 
@@ -88,7 +102,10 @@ final class SessionResults {
         } else {
             removed = others.isEmpty() ? null : others.remove(sequence);
         }
-        size -= removed == null ? 0 : 1;
+        if (removed != null) {
+            size--;
+            resultBytes -= removed.heapBytes();
+        }
         return removed;
     }
 

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * dropped session gets an error; a command is never applied again because of it.
  *
  * <p>When memory runs short, large results are dropped first, from the oldest on. Only the index at which their
- * commands were applied stays.
+ * commands were applied stays. That limit is the same at all members; {@link SessionMemory} deals with the heap of one.
  */
 final class Sessions {
     static final int MAX_SESSIONS = 10_000;
@@ -94,6 +94,34 @@ final class Sessions {
     private long bytes;
     private long captures;
     private LastRestore lastRestore = LastRestore.NONE;
+
+    private final SessionMemory memory;
+    private long sessionHeapBytes;
+
+    /** The number of sessions, and the heap that the tables of keys and of sessions take. */
+    record Usage(int sessions, long keyBytes, long sessionBytes) {}
+
+    Sessions() {
+        this(SessionMemory.UNLIMITED);
+    }
+
+    Sessions(SessionMemory memory) {
+        this.memory = memory;
+    }
+
+    Usage usage() {
+        return new Usage(sessions.size(), keys.heapBytes(), sessionHeapBytes);
+    }
+
+    /** Forgets all commands, and frees their results. */
+    void clear() {
+        while (keys.size() > 0) {
+            forgetFirstKey();
+        }
+        while (!sessions.isEmpty()) {
+            forgetFirstSession();
+        }
+    }
 
     /**
      * Returns the state as it is now, to be written while later commands change it. Only references are copied, because
@@ -166,7 +194,7 @@ final class Sessions {
             Session session = sessions.get(command.session());
             StoredResult stored = session == null ? null : session.results.get(command.sequence());
             if (session != null && stored != null) {
-                writable(session).results.put(command.sequence(), dropBytes(stored));
+                put(writable(session), command.sequence(), dropBytes(stored));
             }
         } else if (origin instanceof Origin.Keyed command) {
             KeyedResult storedResult = keys.get(command.key());
@@ -174,6 +202,12 @@ final class Sessions {
                 keys.replace(storedResult, dropBytes(storedResult.stored()), storedResult.fingerprint());
             }
         }
+    }
+
+    private void put(Session session, long sequence, StoredResult stored) {
+        sessionHeapBytes -= session.results.heapBytes();
+        session.results.put(sequence, stored);
+        sessionHeapBytes += session.results.heapBytes();
     }
 
     private StoredResult dropBytes(StoredResult stored) {
@@ -196,11 +230,13 @@ final class Sessions {
         Session session = firstSession();
         sessions.remove(session.id);
         latestSession = null;
+        sessionHeapBytes -= session.results.heapBytes();
         session.results.sorted().values().forEach(this::forget);
     }
 
     private void forget(StoredResult stored) {
         bytes -= stored.sizeBytes();
+        stored.free();
         if (stored.isLarge()) {
             large.remove(stored.entryId().index());
         }
@@ -230,10 +266,16 @@ final class Sessions {
 
     /** Opens a session whose id is {@code index}. */
     void register(long index, long timeMillis) {
-        Session session = new Session(index, new SessionResults(), captures);
+        Session session = add(index);
         session.timeMillis = timeMillis;
-        sessions.put(index, session);
         latestSession = session;
+    }
+
+    private Session add(long id) {
+        Session session = new Session(id, new SessionResults(), captures);
+        sessions.put(id, session);
+        sessionHeapBytes += session.results.heapBytes();
+        return session;
     }
 
     /**
@@ -325,7 +367,9 @@ final class Sessions {
     }
 
     private void forgetResult(Session session, long sequence) {
+        sessionHeapBytes -= session.results.heapBytes();
         StoredResult stored = session.results.remove(sequence);
+        sessionHeapBytes += session.results.heapBytes();
         if (stored != null) {
             forget(stored);
         }
@@ -372,12 +416,12 @@ final class Sessions {
         if (origin instanceof Origin.InSession command) {
             Session session = known(command.session());
             if (session != null) {
-                StoredResult stored = StoredResult.of(entryId, result);
-                writable(session).results.put(command.sequence(), stored);
+                StoredResult stored = StoredResult.of(entryId, result, memory);
+                put(writable(session), command.sequence(), stored);
                 remember(stored, origin);
             }
         } else if (origin instanceof Origin.Keyed command) {
-            store(command, timeMillis, StoredResult.of(entryId, result));
+            store(command, timeMillis, StoredResult.of(entryId, result, memory));
         }
     }
 
@@ -499,25 +543,25 @@ final class Sessions {
      *
      * @param recent gets the recent keys; from a snapshot of version 1.0, those whose results are stored
      */
-    static Sessions readFrom(DataInputStream in, RecentKeys recent) throws IOException {
+    static Sessions readFrom(DataInputStream in, RecentKeys recent, SessionMemory memory) throws IOException {
         int format = in.readUnsignedByte();
         if (format != FORMAT) {
             throw new IOException(
                     "sessions have the unknown format " + format + ": they were written by a newer version");
         }
-        Sessions read = new Sessions();
+        Sessions read = new Sessions(memory);
         try {
             int count = readCount(in);
             for (int i = 0; i < count; i++) {
-                long id = in.readLong();
-                read.sessions.put(id, read.readSession(id, in));
+                read.readSession(in.readLong(), in);
             }
             ByteArrayOutputStream fingerprints = new ByteArrayOutputStream();
             int keyCount = readCount(in);
             for (int i = 0; i < keyCount; i++) {
                 String key = in.readUTF();
                 long timeMillis = in.readLong();
-                StoredResult storedResult = StoredResult.readFrom(in);
+                StoredResult storedResult =
+                        StoredResult.readFrom(in, timeMillis == RESERVED_MILLIS ? SessionMemory.UNLIMITED : memory);
                 if (timeMillis == RESERVED_MILLIS && key.startsWith(RECENT_KEYS)) {
                     recent.read(storedResult.result().orElseThrow(() -> new IOException("recent keys are missing")));
                 } else if (timeMillis == RESERVED_MILLIS && key.startsWith(OWNERS)) {
@@ -553,8 +597,8 @@ final class Sessions {
         return count;
     }
 
-    private Session readSession(long id, DataInputStream in) throws IOException {
-        Session session = new Session(id, new SessionResults(), captures);
+    private void readSession(long id, DataInputStream in) throws IOException {
+        Session session = add(id);
         session.seen = in.readLong();
         session.timeMillis = in.readLong();
         int count = in.readInt();
@@ -563,10 +607,9 @@ final class Sessions {
         }
         for (int i = 0; i < count; i++) {
             long sequence = in.readLong();
-            StoredResult stored = StoredResult.readFrom(in);
-            session.results.put(sequence, stored);
+            StoredResult stored = StoredResult.readFrom(in, memory);
+            put(session, sequence, stored);
             remember(stored, new Origin.InSession(id, sequence, 0));
         }
-        return session;
     }
 }

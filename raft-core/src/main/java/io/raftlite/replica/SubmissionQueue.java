@@ -46,6 +46,7 @@ final class SubmissionQueue {
     private final Clock clock;
     private final StateMachine machine;
     private final IdempotencyKeyFilter keys;
+    private final SessionMemory memory;
     private final ProposalBatcher proposals;
     private final Requests requests;
     private final CompletionBatch completions;
@@ -59,6 +60,7 @@ final class SubmissionQueue {
             Clock clock,
             StateMachine machine,
             IdempotencyKeyFilter keys,
+            SessionMemory memory,
             ProposalBatcher proposals,
             Requests requests,
             CompletionBatch completions) {
@@ -67,6 +69,7 @@ final class SubmissionQueue {
         this.clock = clock;
         this.machine = machine;
         this.keys = keys;
+        this.memory = memory;
         this.proposals = proposals;
         this.requests = requests;
         this.completions = completions;
@@ -84,6 +87,20 @@ final class SubmissionQueue {
         } else {
             hold(() -> decide(submission, submission.sender.get()), submission.result, submission.command.remaining());
         }
+    }
+
+    /** Submits an entry that opens a session, if there is memory for one. */
+    void register(Proposal proposal, CompletableFuture<Applied> result) {
+        if (!memory.hasCapacityForSessions() && raft.status().isLeader()) {
+            completions.fail(result, noMemoryFor("another session"));
+        } else {
+            submit(proposal, result);
+        }
+    }
+
+    private static RaftException noMemoryFor(String what) {
+        return new RaftException.Overloaded("the leader has no memory for " + what
+                + "; use fewer sessions, or give the nodes a larger heap; nothing was done");
     }
 
     /** Submits an entry that is no command of the state machine. */
@@ -179,6 +196,11 @@ final class SubmissionQueue {
         if (origin instanceof Origin.Keyed key) {
             keys.propose(key, client, proposal, submission.result)
                     .ifPresent(refusal -> refuse(submission, origin, refusal));
+        } else if (origin instanceof Origin.InSession command
+                && command.sequence() - command.seen() > 1
+                && !memory.hasCapacityForSessions()) {
+            // The first unseen command is always accepted: it frees the earlier results of its session.
+            refuse(submission, origin, noMemoryFor("more than one unseen result of a session"));
         } else {
             proposals.add(proposal, submission.result);
         }

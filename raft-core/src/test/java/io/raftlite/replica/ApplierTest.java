@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class ApplierTest {
     private final Journal journal = new Talkative();
     private long restoreIndex;
-    private final Applier applier = new Applier(journal, Optional.empty(), () -> restoreIndex);
+    private final Applier applier = new Applier(journal, Optional.empty(), () -> restoreIndex, SessionMemory.UNLIMITED);
     private long lastIndex;
 
     @Test

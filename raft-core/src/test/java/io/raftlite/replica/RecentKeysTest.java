@@ -60,7 +60,8 @@ class RecentKeysTest {
         new Sessions().capture().writeTo(new DataOutputStream(out), recent);
 
         RecentKeys read = new RecentKeys();
-        Sessions sessions = Sessions.readFrom(new DataInputStream(new ByteArrayInputStream(out.toByteArray())), read);
+        Sessions sessions = Sessions.readFrom(
+                new DataInputStream(new ByteArrayInputStream(out.toByteArray())), read, SessionMemory.UNLIMITED);
 
         assertThat(read.size()).isEqualTo(MANY);
         assertThat(read.hasOwned()).isTrue();

@@ -484,7 +484,8 @@ class SessionsTest {
     }
 
     private static Sessions read(byte[] bytes) throws IOException {
-        return Sessions.readFrom(new DataInputStream(new ByteArrayInputStream(bytes)), new RecentKeys());
+        return Sessions.readFrom(
+                new DataInputStream(new ByteArrayInputStream(bytes)), new RecentKeys(), SessionMemory.UNLIMITED);
     }
 
     private static ByteBuffer bytes(String text) {

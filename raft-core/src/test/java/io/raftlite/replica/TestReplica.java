@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,9 +41,15 @@ final class TestReplica {
     }
 
     private TestReplica(RaftConfig config, RecoveredState recovered, Storage storage, Journal journal) {
+        this(config, recovered, storage, journal, SessionMemory.UNLIMITED);
+    }
+
+    TestReplica(RaftConfig config, RecoveredState recovered, Storage storage, Journal journal, SessionMemory memory) {
         this.journal = journal;
+        Replica.Options options = new Replica.Options(LogLimit.NONE, Optional.empty(), () -> 0, memory);
         Replica.Workers workers = new Replica.Workers(loop::add, applier::add, Runnable::run);
-        this.replica = new Replica(config, recovered, sent::add, () -> now, storage, fetches::add, journal, workers);
+        this.replica =
+                new Replica(config, recovered, sent::add, () -> now, storage, fetches::add, journal, workers, options);
     }
 
     /** Starts the only voter of a new cluster, and lets it lead. */

@@ -130,8 +130,8 @@ final class LogMutants {
                 simulated(
                         "sessions are no part of a snapshot",
                         "replica/Applier.java",
-                        "sessions = Sessions.readFrom(in, recent);",
-                        "Sessions.readFrom(in, recent);",
+                        "sessions = Sessions.readFrom(in, recent, memory);",
+                        "Sessions.readFrom(in, recent, memory);",
                         "exactly once"));
     }
 }
