@@ -7,6 +7,7 @@ import io.raftlite.http.Links;
 import io.raftlite.node.api.ApiDocument;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.api.StatusHandlers;
+import io.raftlite.node.calls.SerialExecutor;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.http.AccessDeniedLog;
@@ -67,6 +68,8 @@ final class MultiGroupRoutes implements ResponseContext {
     private final GroupReadiness inventory;
     private final NodeHost host;
     private final AccessDeniedLog refusals;
+    /** Collects one scrape at a time, because no budget counts its memory until it is complete. */
+    private final SerialExecutor scrapes;
 
     /** @param groups returns those that were started here, by name */
     MultiGroupRoutes(
@@ -77,6 +80,7 @@ final class MultiGroupRoutes implements ResponseContext {
             GroupLocator locator,
             GroupReadiness inventory) {
         this.host = host;
+        this.scrapes = new SerialExecutor(host.background());
         this.locator = locator;
         this.inventory = inventory;
         this.admin = admin;
@@ -196,9 +200,9 @@ final class MultiGroupRoutes implements ResponseContext {
         return all.isEmpty()
                 ? completedFuture(Problem.NO_GROUP.response("this node has started no group", this))
                 : CompletableFuture.supplyAsync(
-                        () -> NodeMetrics.response(
+                        () -> NodeMetrics.responseOfGroups(
                                 all.stream().map(RaftNode::metrics).toList(), request.accept()),
-                        all.get(0).served().background());
+                        scrapes);
     }
 
     /** Fails if a group has halted and none runs any more: then a restart of the process interrupts nothing. */

@@ -695,7 +695,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Override
     @Deprecated
     public ApiResponse metrics(String accept) {
-        return NodeMetrics.response(List.of(NodeMetrics.of(this, engine.meters())), accept);
+        return NodeMetrics.response(NodeMetrics.of(this, engine.meters()), accept);
     }
 
     @Override

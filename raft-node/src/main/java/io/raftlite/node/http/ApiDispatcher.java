@@ -278,7 +278,9 @@ public final class ApiDispatcher implements HttpHandler {
      */
     private ApiResponse reserveMemory(
             HttpServerExchange exchange, ByteBudget.Share responseMemory, ApiResponse response) {
-        int size = response.body().remaining();
+        long size = response.stream().orElse(null) instanceof CompressedBody compressed
+                ? compressed.heldBytes()
+                : response.body().remaining();
         if (size <= ByteBudget.SMALL_BYTES || !exchange.getRequestMethod().equals(Methods.GET)) {
             responseMemory.charge(size);
             return response;
@@ -373,6 +375,9 @@ public final class ApiDispatcher implements HttpHandler {
             } else {
                 live.begin(exchange);
             }
+        } else if (response.stream().orElse(null) instanceof CompressedBody compressed && !exchange.isBlocking()) {
+            ResponseWriter.send(exchange, response, compressed);
+            slowClients.watchResponse(exchange);
         } else if (response.stream().isPresent()) {
             transfers.send(exchange, response, response.stream().get());
         } else {

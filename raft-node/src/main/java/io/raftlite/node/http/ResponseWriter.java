@@ -8,6 +8,8 @@ import io.undertow.util.HttpString;
 import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Iterator;
 import org.xnio.IoUtils;
 import org.xnio.channels.StreamSinkChannel;
 
@@ -19,26 +21,41 @@ public final class ResponseWriter {
         writeHead(exchange, response);
         exchange.setResponseContentLength(response.body().remaining());
         if (response.body().remaining() > ByteBudget.SMALL_BYTES && !exchange.isBlocking()) {
-            sendInParts(exchange, response.body().duplicate(), exchange.getResponseChannel());
+            sendInParts(
+                    exchange, response.body().duplicate(), Collections.emptyIterator(), exchange.getResponseChannel());
         } else {
             exchange.getResponseSender().send(response.body().duplicate());
         }
+    }
+
+    /** Sends a compressed body, expanded; the exchange must not be a blocking one. */
+    static void send(HttpServerExchange exchange, ApiResponse response, CompressedBody body) {
+        writeHead(exchange, response);
+        exchange.setResponseContentLength(body.sizeBytes());
+        sendInParts(exchange, ByteBuffer.allocate(0), body.expanded(), exchange.getResponseChannel());
     }
 
     /**
      * Sends a large body through a buffer of the server, without blocking. If it got the whole body, the connection would keep it in
      * memory until its next response, and would copy the rest again each time that a slow client reads a little.
      */
-    private static void sendInParts(HttpServerExchange exchange, ByteBuffer rest, StreamSinkChannel channel) {
+    private static void sendInParts(
+            HttpServerExchange exchange, ByteBuffer first, Iterator<ByteBuffer> more, StreamSinkChannel channel) {
         try (PooledByteBuffer pooled =
                 exchange.getConnection().getByteBufferPool().allocate()) {
             ByteBuffer part = pooled.getBuffer();
-            while (rest.hasRemaining()) {
+            ByteBuffer rest = first;
+            while (rest.hasRemaining() || more.hasNext()) {
+                if (!rest.hasRemaining()) {
+                    rest = more.next();
+                    continue;
+                }
                 int length = Math.min(part.clear().remaining(), rest.remaining());
                 part.put(rest.slice(rest.position(), length)).flip();
                 int written = channel.write(part);
                 if (written == 0) {
-                    channel.getWriteSetter().set(writable -> sendInParts(exchange, rest, channel));
+                    ByteBuffer unsent = rest;
+                    channel.getWriteSetter().set(writable -> sendInParts(exchange, unsent, more, channel));
                     channel.resumeWrites();
                     return;
                 }

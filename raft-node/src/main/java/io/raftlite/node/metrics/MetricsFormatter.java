@@ -9,7 +9,11 @@ import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPoin
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
-import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +27,7 @@ final class MetricsFormatter {
 
     private final boolean isOpenMetrics;
     private final StringBuilder text = new StringBuilder();
-    private String lastHeader = "";
+    private final Set<String> headers = new HashSet<>();
 
     /** @param accept the header {@code Accept}, which chooses the format */
     MetricsFormatter(String accept) {
@@ -34,11 +38,24 @@ final class MetricsFormatter {
         return (isOpenMetrics ? OPEN_METRICS + "; version=1.0.0" : "text/plain; version=0.0.4") + "; charset=utf-8";
     }
 
-    /** Formats all metrics. Values of the same metric from several nodes share one HELP and TYPE header. */
-    String write(Stream<MetricSnapshot> all) {
-        all.sorted(Comparator.comparing(metric -> metric.getMetadata().getPrometheusName()))
-                .forEach(this::write);
-        return text.append(isOpenMetrics ? "# EOF\n" : "").toString();
+    /**
+     * Formats some metrics, and returns the lines of each name. The lines of one name belong together, in the order of the calls;
+     * only the first have the HELP and TYPE header.
+     */
+    SortedMap<String, String> write(Stream<MetricSnapshot> some) {
+        SortedMap<String, String> lines = new TreeMap<>();
+        some.collect(Collectors.groupingBy(metric -> metric.getMetadata().getPrometheusName()))
+                .forEach((name, metrics) -> {
+                    text.setLength(0);
+                    metrics.forEach(this::write);
+                    lines.put(name, text.toString());
+                });
+        return lines;
+    }
+
+    /** Returns what follows the last metric. */
+    String end() {
+        return isOpenMetrics ? "# EOF\n" : "";
     }
 
     private void write(MetricSnapshot metric) {
@@ -77,10 +94,9 @@ final class MetricsFormatter {
     }
 
     private void head(MetricSnapshot metric, String name, String type) {
-        if (name.equals(lastHeader)) {
+        if (!headers.add(name)) {
             return;
         }
-        lastHeader = name;
         String help = "# HELP " + name + " " + escaped(metric.getMetadata().getHelp(), isOpenMetrics) + "\n";
         String kind = "# TYPE " + name + " " + type + "\n";
         text.append(isOpenMetrics ? kind + help : help + kind);

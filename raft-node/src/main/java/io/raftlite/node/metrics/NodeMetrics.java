@@ -13,19 +13,26 @@ import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.api.Version;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.CompressedBody;
+import io.raftlite.node.http.CompressedBody.Part;
 import io.raftlite.node.http.ConnectionLimit;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The Prometheus collector of one node, which reads its metrics at each scrape. */
 public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollector {
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;
+    private static final int GROUPS_AT_A_TIME = 16;
 
     /**
      * Returns a collector for any registry. Two of the same node are equal.
@@ -37,17 +44,39 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
     }
 
     /**
-     * Returns the metrics of some nodes, and of the process that they share, as text.
+     * Returns the metrics of a node, and of its process, as text.
      *
      * @param accept the header {@code Accept}, which chooses one of the two text formats. Prometheus may prefer
      *     protobuf, but accepts these too
      */
-    public static ApiResponse response(List<MultiCollector> nodes, String accept) {
-        Stream<MetricSnapshots> all =
-                Stream.concat(nodes.stream().map(MultiCollector::collect), Stream.of(ofProcess()));
+    public static ApiResponse response(MultiCollector node, String accept) {
         MetricsFormatter text = new MetricsFormatter(accept);
-        return ApiResponse.of(
-                text.contentType(), StandardCharsets.UTF_8.encode(text.write(all.flatMap(MetricSnapshots::stream))));
+        String lines = String.join(
+                "",
+                text.write(Stream.concat(node.collect().stream(), ofProcess().stream()))
+                        .values());
+        return ApiResponse.of(text.contentType(), StandardCharsets.UTF_8.encode(lines + text.end()));
+    }
+
+    /**
+     * Returns the metrics of many groups like {@link #response}. The format wants all values of a metric together, so none can be
+     * sent before the last group is read, and the text of a thousand groups may be larger than the free heap. So it is compressed
+     * as it is written.
+     */
+    public static ApiResponse responseOfGroups(List<MultiCollector> groups, String accept) {
+        MetricsFormatter text = new MetricsFormatter(accept);
+        SortedMap<String, List<Part>> byName = new TreeMap<>();
+        BiConsumer<String, String> add = (name, lines) ->
+                byName.computeIfAbsent(name, first -> new ArrayList<>()).add(new Part(lines));
+        for (int from = 0; from < groups.size(); from += GROUPS_AT_A_TIME) {
+            List<MultiCollector> some = groups.subList(from, Math.min(groups.size(), from + GROUPS_AT_A_TIME));
+            text.write(some.stream().flatMap(group -> group.collect().stream())).forEach(add);
+        }
+        text.write(ofProcess().stream()).forEach(add);
+        List<Part> parts = new ArrayList<>();
+        byName.values().forEach(parts::addAll);
+        parts.add(new Part(text.end()));
+        return ApiResponse.stream(text.contentType(), new CompressedBody(parts));
     }
 
     @Override
