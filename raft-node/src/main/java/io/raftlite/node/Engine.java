@@ -39,6 +39,7 @@ import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.node.events.MessageCounts;
 import io.raftlite.node.events.ReplicaInternals;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.node.memory.GroupMemory;
 import io.raftlite.node.metrics.Meters;
 import io.raftlite.node.metrics.SlowCommandMonitor;
 import io.raftlite.node.state.DatabaseQueries;
@@ -110,6 +111,7 @@ final class Engine implements ReplicaInternals {
     private final Optional<NodeDatabase> database;
     private final Optional<DatabaseQueries> queries;
     private final LogCacheBudget.Share cache;
+    private final GroupMemory sessionMemory;
     private final boolean isCatalog;
     private long persistedCommitIndex;
     private long cacheBytes;
@@ -195,6 +197,8 @@ final class Engine implements ReplicaInternals {
         transport.limitLog(() -> lines.takeLine(LogLimit.WARNING));
         meters.slowness().limitLog(() -> lines.takeLine(LogLimit.WARNING));
         this.queries = database.map(own -> new DatabaseQueries(own, background));
+        this.sessionMemory = host.memory().openGroup();
+        lifecycle.onStop(sessionMemory::close);
         this.replica = new Replica(
                 coreConfig(incarnation, !host.isPlain() && config.tuning().wire() == Wire.STREAM),
                 recovered,
@@ -206,7 +210,8 @@ final class Engine implements ReplicaInternals {
                 fetcher,
                 machine,
                 new Replica.Workers(loop, applier, this::complete),
-                new Replica.Options(lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex));
+                new Replica.Options(
+                        lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory));
         if (directory.filter(DataDirectory::needsAllVotes).isPresent()) {
             replica.recovered(LOST_ENTRIES);
         } else {
@@ -438,6 +443,16 @@ final class Engine implements ReplicaInternals {
     /** Returns the number of sessions that the replicated state remembers. */
     int sessions() {
         return sessions;
+    }
+
+    /** Returns whether this member leads, and should call {@link #expireSessions}. */
+    boolean isExpiryDue() {
+        return sessionMemory.isExpiryDue(System.nanoTime()) && status().isLeader();
+    }
+
+    /** See {@link Replica#expireSessions}. After a failure, it is due again later. */
+    void expireSessions() {
+        var unused = call(Replica::expireSessions);
     }
 
     /** Returns the executor of the state machine; its tasks run between two commands. */

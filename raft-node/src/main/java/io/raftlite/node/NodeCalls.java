@@ -299,14 +299,17 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     @Override
     public boolean reserve(long bytes) {
-        return bytes <= ByteBudget.SMALL_BYTES
-                ? openCalls.takeSmall(CALL_BYTES + bytes)
-                : openCalls.take(CALL_BYTES + bytes);
+        return bytes <= ByteBudget.SMALL_BYTES ? openCalls.takeSmall(charged(bytes)) : openCalls.take(charged(bytes));
     }
 
     @Override
     public void release(long bytes) {
-        openCalls.release(CALL_BYTES + bytes);
+        openCalls.release(charged(bytes));
+    }
+
+    /** A query may be larger than the budget. It then takes most of it, because it must not be refused forever. */
+    private long charged(long bytes) {
+        return Math.min(CALL_BYTES + bytes, openCalls.maxBytes() / 4 * 3);
     }
 
     @Override

@@ -14,6 +14,10 @@ import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.engine.PeriodicChecks;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.memory.MemoryPlan.Part;
+import io.raftlite.node.memory.ResultFile;
+import io.raftlite.node.memory.StateMemory;
 import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
@@ -69,6 +73,8 @@ final class NodeHost implements AutoCloseable {
     private final SharedThreads callbacks;
 
     private final NodeBudgets budgets;
+    private final MemoryPlan plan = MemoryPlan.ofProcess();
+    private final StateMemory memory;
     private final LogRateLimiter logLines = new LogRateLimiter(System::nanoTime);
     /** Halts each running group. */
     private final Set<Consumer<Error>> halts = ConcurrentHashMap.newKeySet();
@@ -79,7 +85,7 @@ final class NodeHost implements AutoCloseable {
     private final HeapMonitor heap = new HeapMonitor();
     /** Created in advance: later there may be no memory for it. */
     private final OutOfMemoryError heapUsedUp =
-            new OutOfMemoryError("the heap of " + (Runtime.getRuntime().maxMemory() >> 20) + " MiB is used up");
+            new OutOfMemoryError("the heap of " + (plan.heapBytes() >> 20) + " MiB is used up");
 
     private final PeriodicChecks checks;
     private final LeadershipDrain drain;
@@ -97,7 +103,7 @@ final class NodeHost implements AutoCloseable {
         StagedPlan staged = NodeRecovery.readPlan(config);
         this.security = NodeSecurity.of(config);
         this.disk = isPlain || config.inMemory() ? Optional.empty() : Optional.of(openGroups(config));
-        this.links = new Links(name, config.electionTimeout(), security.calls());
+        this.links = new Links(name, config.electionTimeout(), security.calls(), plan.bytes(Part.PEERS));
         config.members().keySet().forEach(links::addNode);
         this.workers = new SharedThreads(threads("raft-work-" + name, true));
         // The network goes first, so that the peers write their logs while this node writes its own.
@@ -107,7 +113,11 @@ final class NodeHost implements AutoCloseable {
                 .toList();
         this.background = new SharedThreads(threads("raft-task-" + name, true));
         this.callbacks = new SharedThreads(threads("raft-callback-" + name, true));
-        this.budgets = NodeBudgets.ofNode(config.tuning().snapshotBytesPerSecond(), isPlain);
+        this.budgets = NodeBudgets.ofNode(config.tuning().snapshotBytesPerSecond());
+        Optional<ResultFile.Creator> spool =
+                config.inMemory() ? Optional.empty() : Optional.of(() -> DataDirectory.createUpload(config.data()));
+        this.memory = new StateMemory(name, plan, new ResultFile(name, spool));
+        plan.warning().ifPresent(warning -> logger.warn("{} [STATE] {}", name, warning));
         this.checks = new PeriodicChecks(background);
         this.drain = new LeadershipDrain(config, security.peers(), checks);
         this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
@@ -258,6 +268,11 @@ final class NodeHost implements AutoCloseable {
         return budgets;
     }
 
+    /** Returns the memory for the groups, their sessions and their stores. */
+    StateMemory memory() {
+        return memory;
+    }
+
     /** Returns the limits for one more group, which leave something to the others if there can be any. */
     NodeBudgets budgetsOfGroup() {
         return isPlain ? budgets : budgets.part();
@@ -283,7 +298,8 @@ final class NodeHost implements AutoCloseable {
     /** Opens or creates the data of a group that is not in memory. */
     DataDirectory open(NodeConfig group, Birth birth) throws IOException {
         return disk.isEmpty()
-                ? DataDirectory.open(group.data(), birth, group.name(), TAIL_BYTES)
+                ? DataDirectory.open(
+                        group.data(), birth, group.name(), Math.min(TAIL_BYTES, plan.bytes(Part.LOG_CACHE)))
                 : disk.get()
                         .open(Addresses.groupAt(group.advertise()), birth, group.name(), new SerialExecutor(workers));
     }
@@ -366,6 +382,7 @@ final class NodeHost implements AutoCloseable {
         links.close();
         server().ifPresent(HttpServer::close);
         loops.forEach(GroupScheduler::close);
+        memory.close();
         // Idle threads would keep a redeployed application in memory.
         List.of(workers, background, callbacks).forEach(SharedThreads::endIdle);
         try {

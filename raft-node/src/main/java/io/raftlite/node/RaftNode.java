@@ -221,6 +221,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             lifecycle.halt(new NodeException(reason));
         });
         var unused = ready();
+        everySecond("the expiry of sessions", engine::isExpiryDue, engine::expireSessions);
         everySecond("the check of restores", backups::isDue, backups::check);
         schedule.ifPresent(own -> host.scheduleBackups(lifecycle, () -> own.run(this, birth.cluster(), this::backup)));
         Optional<URI> contact = hasOwnMembers ? NodeBootstrap.contact(config, birth) : config.join();
@@ -352,7 +353,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
         NodeBudgets budgets = host.budgetsOfGroup();
-        StoreFactory.Store<RaftNode> store = stores.create(config.name(), config.spoolDirectory(), budgets.clients());
+        StoreFactory.Store<RaftNode> store =
+                stores.create(config.name(), config.spoolDirectory(), budgets.clients(), host.memory());
         try {
             RaftNode started = start(
                     host,

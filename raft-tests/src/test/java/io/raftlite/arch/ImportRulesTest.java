@@ -54,6 +54,7 @@ final class ImportRulesTest {
     private static final String API = "io.raftlite.node.api";
     private static final String ENGINE = "io.raftlite.node.engine";
     private static final String MEMBERS = "io.raftlite.node.members";
+    private static final String MEMORY = "io.raftlite.node.memory";
     private static final String STATE = "io.raftlite.node.state";
     private static final String CATALOG = "io.raftlite.node.catalog";
     private static final String RECOVERY = "io.raftlite.node.recovery";
@@ -204,7 +205,14 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(DISK)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(DISK, CALLS, CORE, REPLICA));
+            .onlyDependOnClassesThat(areNotOursExcept(DISK, MEMORY, CALLS, CORE, REPLICA));
+
+    @ArchTest
+    static final ArchRule the_plan_for_memory_needs_no_node = classes()
+            .that()
+            .resideInAPackage(MEMORY)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(MEMORY, REPLICA));
 
     @ArchTest
     static final ArchRule a_database_needs_no_node = classes()
@@ -239,7 +247,7 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(SERVER)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(SERVER, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
+            .onlyDependOnClassesThat(areNotOursExcept(SERVER, MEMORY, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
 
     @ArchTest
     static final ArchRule facts_about_peers_need_no_node = classes()
@@ -260,14 +268,15 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(BACKUP)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(BACKUP, STATE, API, MEMBERS, CALLS, CORE, REPLICA, TYPED, DISK));
+            .onlyDependOnClassesThat(
+                    areNotOursExcept(BACKUP, MEMORY, STATE, API, MEMBERS, CALLS, CORE, REPLICA, TYPED, DISK));
 
     @ArchTest
     static final ArchRule the_api_sees_the_node_through_its_own_interface = classes()
             .that()
             .resideInAPackage(API)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(API, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+            .onlyDependOnClassesThat(areNotOursExcept(API, MEMORY, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     @ArchTest
     static final ArchRule the_metrics_see_a_node_as_its_api_does = classes()
@@ -281,8 +290,8 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(ENGINE)
             .should()
-            .onlyDependOnClassesThat(
-                    areNotOursExcept(ENGINE, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+            .onlyDependOnClassesThat(areNotOursExcept(
+                    ENGINE, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     /** The event feed may use the client's health diagnosis, so that nodes and clients agree about the cluster. */
     @ArchTest
@@ -300,16 +309,16 @@ final class ImportRulesTest {
             .resideInAPackage(NODE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    NODE, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS, METRICS,
-                    EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS));
+                    NODE, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS,
+                    METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS));
 
     @ArchTest
     static final ArchRule the_store_is_an_application_like_any_other = classes()
             .that()
             .resideInAPackage(STORE)
             .should()
-            .onlyDependOnClassesThat(
-                    areNotOursExcept(STORE, KV, NODE, CALLS, SERVER, BACKUP, API, MEMBERS, CORE, REPLICA, HTTP));
+            .onlyDependOnClassesThat(areNotOursExcept(
+                    STORE, MEMORY, KV, NODE, CALLS, SERVER, BACKUP, API, MEMBERS, CORE, REPLICA, HTTP));
 
     /** The demo starts nodes as processes, and uses their HTTP API. */
     @ArchTest
@@ -379,6 +388,7 @@ final class ImportRulesTest {
                     CATALOG,
                     RECOVERY,
                     STATE,
+                    MEMORY,
                     METRICS,
                     EVENTS,
                     STORE,

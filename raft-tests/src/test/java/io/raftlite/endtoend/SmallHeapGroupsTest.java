@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.RaftClient;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +17,7 @@ class SmallHeapGroupsTest {
     Path directory;
 
     @Test
-    void a_node_with_a_heap_of_64_mb_creates_and_serves_stores() {
+    void a_node_with_a_heap_of_64_mb_creates_and_serves_stores() throws Exception {
         int port = FreePorts.find(1).get(0);
         List<String> command = RealCluster.nodeCommand();
         command.replaceAll(option -> option.startsWith("-Xmx") ? "-Xmx64m" : option);
@@ -32,6 +35,16 @@ class SmallHeapGroupsTest {
             }
 
             assertThat(client.group("g0").get("x").join()).contains("value 0");
+            HttpRequest neverFits = HttpRequest.newBuilder(
+                            URI.create("http://localhost:" + port + "/groups/g0/api/v1/submit-batch"))
+                    .POST(HttpRequest.BodyPublishers.ofByteArray(new byte[4 << 20]))
+                    .build();
+            HttpResponse<String> refusal = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build()
+                    .send(neverFits, HttpResponse.BodyHandlers.ofString());
+            assertThat(refusal.statusCode()).isEqualTo(413);
+            assertThat(refusal.body()).contains("larger heap");
             assertThat(node.text()).doesNotContain("OutOfMemoryError");
         }
     }

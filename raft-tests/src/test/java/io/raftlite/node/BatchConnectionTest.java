@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.FreePorts;
+import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
@@ -166,6 +167,26 @@ class BatchConnectionTest {
         return Files.writeString(
                 directory.resolve("tokens"),
                 TokenLine.of(rights, token, Optional.empty()).text() + "\n");
+    }
+
+    @Test
+    void batches_are_declined_while_the_memory_for_responses_is_used_up() throws Exception {
+        start(config(), "orders");
+        ByteBudget.Share unread = node.groups()
+                .get("orders")
+                .engine()
+                .budgets()
+                .clients()
+                .responses()
+                .open();
+        try (Stream stream = new Stream()) {
+            unread.charge(Long.MAX_VALUE / 2);
+            assertThat(stream.ask(ORDERS, "INCR n").status()).isEqualTo(421);
+
+            unread.close();
+
+            assertThat(stream.ask(ORDERS, "INCR n").body()).endsWith("1");
+        }
     }
 
     @Test

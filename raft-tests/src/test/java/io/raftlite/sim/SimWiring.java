@@ -40,7 +40,7 @@ public final class SimWiring {
     }
 
     /** Replaces the constructor of {@link Links}. */
-    public static Links create(String name, Duration electionTimeout, Security security) {
+    public static Links create(String name, Duration electionTimeout, Security security, long memoryBytes) {
         return host().createLinks(name, electionTimeout);
     }
 

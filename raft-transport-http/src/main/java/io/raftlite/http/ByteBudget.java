@@ -16,6 +16,7 @@ public final class ByteBudget {
     private static final long LEAST_BYTES = 16 << 20;
 
     private final long limitBytes;
+    private final boolean allowsOverdraft;
     private final AtomicLong heldBytes;
     private final Map<String, AtomicLong> heldByClient;
     /** The bytes that this {@linkplain #part part} holds; null for a whole budget. */
@@ -23,6 +24,11 @@ public final class ByteBudget {
 
     /** Creates a budget with nothing taken. */
     public ByteBudget(long limitBytes) {
+        this(limitBytes, false);
+    }
+
+    private ByteBudget(long limitBytes, boolean allowsOverdraft) {
+        this.allowsOverdraft = allowsOverdraft;
         this.limitBytes = limitBytes;
         this.heldBytes = new AtomicLong();
         this.heldByClient = new ConcurrentHashMap<>();
@@ -31,6 +37,7 @@ public final class ByteBudget {
 
     private ByteBudget(ByteBudget whole) {
         this.limitBytes = whole.limitBytes;
+        this.allowsOverdraft = whole.allowsOverdraft;
         this.heldBytes = whole.heldBytes;
         this.heldByClient = whole.heldByClient;
         this.heldByPart = new AtomicLong();
@@ -42,6 +49,19 @@ public final class ByteBudget {
      */
     public static ByteBudget ofHeap() {
         return new ByteBudget(Math.max(LEAST_BYTES, Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    /** Creates a budget that takes {@code totalBytes} at most, including its reserve for small allocations. */
+    public static ByteBudget within(long totalBytes) {
+        return new ByteBudget(totalBytes / 3 * 2, false);
+    }
+
+    /**
+     * Creates a budget like {@link #within}, for bodies whose size the sender cannot choose. A share that could never fit may
+     * exceed the limit while all others together hold less than a quarter of it, so a retry can succeed.
+     */
+    public static ByteBudget withOverdraft(long totalBytes) {
+        return new ByteBudget(totalBytes / 3 * 2, true);
     }
 
     /**
@@ -111,7 +131,34 @@ public final class ByteBudget {
             return take(more, limitForSmall());
         }
 
+        /** Returns the most that {@link #take} grants to this share in an empty budget, without an overdraft. */
+        public long maxBytes() {
+            return maxBytes(limitBytes);
+        }
+
+        private long maxBytes(long limit) {
+            return Math.min(limit / divisor, heldByPart == null ? limit : ofPart(limit));
+        }
+
+        /** Returns whether the budget, or the part of it that this share's client may take, is used up. */
+        public boolean isUsedUp() {
+            return ofClient.get() >= limitBytes / divisor || hasReached(limitBytes);
+        }
+
+        private boolean overdraw(long more) {
+            long own = bytes;
+            long quarter = limitBytes / 4;
+            if (heldBytes.getAndUpdate(held -> held - own < quarter ? held + more : held) - own >= quarter) {
+                return false;
+            }
+            countOwn(more);
+            return true;
+        }
+
         private synchronized boolean take(long more, long limit) {
+            if (allowsOverdraft && !closed && bytes + more > maxBytes(limit)) {
+                return overdraw(more);
+            }
             if (closed || !add(ofClient, more, limit / divisor)) {
                 return false;
             }
@@ -140,8 +187,12 @@ public final class ByteBudget {
         }
 
         private void count(long more) {
-            ofClient.addAndGet(more);
             heldBytes.addAndGet(more);
+            countOwn(more);
+        }
+
+        private void countOwn(long more) {
+            ofClient.addAndGet(more);
             if (heldByPart != null) {
                 heldByPart.addAndGet(more);
             }

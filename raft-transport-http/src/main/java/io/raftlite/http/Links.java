@@ -44,7 +44,7 @@ public final class Links implements AutoCloseable {
     private final Network network;
     private final PortProbes probes;
     private final CallLimiter callLimiter = new CallLimiter();
-    private final PeerBudgets budgets = PeerBudgets.ofHeap();
+    private final PeerBudgets budgets;
     private final Map<String, InboundChannels> groups = new ConcurrentHashMap<>();
     private final Set<String> nodes = ConcurrentHashMap.newKeySet();
 
@@ -70,8 +70,27 @@ public final class Links implements AutoCloseable {
         this(name, electionTimeout, security, UnaryOperator.identity());
     }
 
+    /**
+     * Prepares the connections, with a limit on their memory.
+     *
+     * @param memoryBytes for the bodies of peers, and the messages that wait to be sent
+     */
+    public Links(String name, Duration electionTimeout, Security security, long memoryBytes) {
+        this(name, electionTimeout, security, UnaryOperator.identity(), PeerBudgets.within(memoryBytes));
+    }
+
     /** @param network gets the real network, and returns the one for the links */
     Links(String name, Duration electionTimeout, Security security, UnaryOperator<Network> network) {
+        this(name, electionTimeout, security, network, PeerBudgets.ofHeap());
+    }
+
+    private Links(
+            String name,
+            Duration electionTimeout,
+            Security security,
+            UnaryOperator<Network> network,
+            PeerBudgets budgets) {
+        this.budgets = budgets;
         this.security = security;
         this.timeouts = new Timeouts(electionTimeout);
         this.httpNetwork = new HttpNetwork(name, timeouts, security);
@@ -158,8 +177,8 @@ public final class Links implements AutoCloseable {
                 member.address().resolve("/"),
                 node -> new Pair(
                         node,
-                        new OutboundLink(node, Lane.CONTROL, hasGroups, network, timeouts),
-                        new OutboundLink(node, Lane.BULK, hasGroups, network, timeouts)));
+                        new OutboundLink(node, Lane.CONTROL, hasGroups, network, timeouts, budgets.waitingBytes()),
+                        new OutboundLink(node, Lane.BULK, hasGroups, network, timeouts, budgets.waitingBytes())));
         users.merge(pair.node, 1, Integer::sum);
         return pair;
     }

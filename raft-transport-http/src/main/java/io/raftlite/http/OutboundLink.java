@@ -33,9 +33,6 @@ final class OutboundLink {
     /** The buffer is full at this size. */
     private static final int BATCH_BYTES = 256 << 10;
 
-    /** The maximum bytes that wait in all channels; beyond that, each may hold one append. */
-    private static final long MAX_WAITING_BYTES = 64 << 20;
-
     /** The chunk size of a long write: small enough for a live node on a slow network to accept one between two checks. */
     private static final int WRITE_BYTES = 64 << 10;
 
@@ -55,6 +52,7 @@ final class OutboundLink {
     private final Network network;
     private final Timeouts timeouts;
     private final boolean isMonitored;
+    private final long maxWaitingBytes;
     private final BackOff unreachable = new BackOff();
     private final BackOff refusals = new BackOff(5 * MIN_BACKOFF_NANOS, TimeUnit.SECONDS.toNanos(1));
     private final Runnable flush = this::flush;
@@ -78,8 +76,10 @@ final class OutboundLink {
     /**
      * @param node {@code http://HOST:PORT} or {@code https://HOST:PORT}
      * @param hasGroups whether the node has groups, which may be quiescent
+     * @param maxWaitingBytes the maximum bytes that wait in all channels; beyond that, each may hold one append
      */
-    OutboundLink(URI node, Lane lane, boolean hasGroups, Network network, Timeouts timeouts) {
+    OutboundLink(URI node, Lane lane, boolean hasGroups, Network network, Timeouts timeouts, long maxWaitingBytes) {
+        this.maxWaitingBytes = maxWaitingBytes;
         this.node = node;
         this.lane = lane;
         this.network = network;
@@ -110,7 +110,7 @@ final class OutboundLink {
 
     /** Returns whether more bytes may wait in a channel. */
     boolean hasCapacity(long bytes) {
-        return waitingBytes + bytes <= MAX_WAITING_BYTES;
+        return waitingBytes + bytes <= maxWaitingBytes;
     }
 
     /** Adjusts the total of the bytes that wait in the channels; {@code bytes} may be negative. */

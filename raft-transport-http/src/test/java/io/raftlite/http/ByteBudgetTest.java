@@ -23,6 +23,33 @@ class ByteBudgetTest {
     }
 
     @Test
+    void a_budget_within_a_size_keeps_its_reserve_in_it() {
+        ByteBudget.Share share = ByteBudget.within(150).open();
+
+        assertThat(share.maxBytes()).isEqualTo(100);
+        assertThat(share.take(101)).isFalse();
+        assertThat(share.takeSmall(150)).isTrue();
+        assertThat(share.takeSmall(1)).isFalse();
+    }
+
+    @Test
+    void a_body_that_could_never_fit_overdraws_a_budget_that_is_nearly_empty() {
+        ByteBudget responses = ByteBudget.withOverdraft(150);
+        ByteBudget.Share others = responses.open();
+        ByteBudget.Share huge = responses.part().open("client");
+        others.charge(25);
+        assertThat(huge.take(500)).isFalse();
+
+        others.release(1);
+
+        assertThat(huge.take(500)).isTrue();
+        assertThat(responses.open().take(500)).isFalse();
+        huge.close();
+        assertThat(responses.open().take(77)).isFalse();
+        assertThat(responses.open().take(76)).isTrue();
+    }
+
+    @Test
     void a_part_leaves_a_quarter_to_the_others_and_all_stay_within_the_whole() {
         ByteBudget busy = budget.part();
         ByteBudget quiet = budget.part();

@@ -96,11 +96,9 @@ public final class BatchResults implements AutoCloseable {
     }
 
     private synchronized boolean take(long more) {
-        // Small results always get memory, as if each had been requested alone. So does the first one, so that a client
-        // that retries the others makes progress.
-        boolean isTaken = bytes + more <= ByteBudget.SMALL_BYTES
-                || ((bytes == 0 || bytes + more <= MAX_RESULT_BYTES)
-                        && (more <= ByteBudget.SMALL_BYTES ? share.takeSmall(more) : share.take(more)));
+        // The first result may exceed the limit of a batch, so that a client that retries the others makes progress.
+        boolean isTaken = (bytes == 0 || bytes + more <= Math.min(MAX_RESULT_BYTES, share.maxBytes()))
+                && (more <= ByteBudget.SMALL_BYTES ? share.takeSmall(more) : share.take(more));
         if (isTaken) {
             bytes += more;
         }

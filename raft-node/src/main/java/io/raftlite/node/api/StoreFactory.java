@@ -1,6 +1,7 @@
 package io.raftlite.node.api;
 
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.memory.StateMemory;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
 import java.nio.file.Path;
@@ -27,5 +28,5 @@ public interface StoreFactory<N> {
      * @param name the name of its node in the log
      * @param spoolDirectory holds the bodies that are too large for memory
      */
-    Store<N> create(String name, Path spoolDirectory, MemoryBudgets bodies);
+    Store<N> create(String name, Path spoolDirectory, MemoryBudgets bodies, StateMemory memory);
 }

@@ -4,6 +4,7 @@ import com.google.gson.stream.JsonWriter;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -36,9 +37,6 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     static final String LIMIT = "restoreLimitBytes";
     /** The field of the status that says whether the state is in a database. */
     static final String DATABASE = "database";
-
-    /** Without a disk, the heap holds the log with the backup, the old state, the new one, and a snapshot. */
-    private static final int SHARE_OF_HEAP = 4;
 
     /**
      * The result of the last command of a restore.
@@ -119,7 +117,7 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     /** Returns the maximum size of a backup, apart from the space on the disk. */
     long limitBytes() {
-        return isInMemory ? Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP : Long.MAX_VALUE;
+        return isInMemory ? MemoryPlan.ofProcess().inMemoryRestoreBytes() : Long.MAX_VALUE;
     }
 
     /** Returns whether a restore writes a copy of the old state to the disk. The other machines check a backup before they change. */

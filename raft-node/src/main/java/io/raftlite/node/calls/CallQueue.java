@@ -28,8 +28,6 @@ final class CallQueue implements AutoCloseable {
     static final int MAX_WAITING = 4_096;
 
     private static final int MAX_BYTES = 1 << 20;
-    private static final long MAX_OPEN_BYTES =
-            Math.max(4 << 20, Runtime.getRuntime().maxMemory() / 32);
     private static final Duration BACKOFF = Duration.ofMillis(50);
     /** A session that was used within this time has not expired, unless 10,000 others were used since. */
     private static final long IDLE_SESSION_NANOS = Duration.ofSeconds(10).toNanos();
@@ -43,7 +41,7 @@ final class CallQueue implements AutoCloseable {
      *
      * @param maxInFlight the maximum number of requests to another node at a time
      * @param maxCalls the maximum number of calls in a request
-     * @param capacityFactor multiplies the number and the total size of the calls that may wait
+     * @param capacityFactor multiplies the number of the calls that may wait
      * @param isAnywhere whether any node that knows a leader can execute the calls
      */
     record Kind(int maxInFlight, int maxCalls, int capacityFactor, boolean isAnywhere) {
@@ -80,7 +78,6 @@ final class CallQueue implements AutoCloseable {
     // All of these are guarded by this object. Nothing is sent, and no future is completed, while the lock is held.
     private final Set<PendingCall> open = new LinkedHashSet<>();
     private final TreeMap<Long, PendingCall> waiting = new TreeMap<>();
-    private long openBytes;
     private long last;
     private @Nullable CommandSession session;
     /** When a response last showed that the cluster knows the session. */
@@ -189,7 +186,6 @@ final class CallQueue implements AutoCloseable {
         PendingCall pending =
                 new PendingCall(++last, call, isOnce, after, context.nanoTime() + timeout.limit.toNanos(), result);
         open.add(pending);
-        openBytes += call.sizeBytes();
         return pending;
     }
 
@@ -198,20 +194,14 @@ final class CallQueue implements AutoCloseable {
         if (isClosed) {
             return Optional.of(context.stopped());
         }
-        if (!hasCapacity(call)) {
-            return Optional.of(new RaftException.Overloaded(open.size() + " calls of this node with " + openBytes
-                    + " bytes are waiting for results already; nothing was done"));
+        if (waiting.size() >= kind.capacityFactor * MAX_WAITING) {
+            return Optional.of(new RaftException.Overloaded(
+                    open.size() + " calls of this node are waiting for results already; nothing was done"));
         }
         return context.reserve(call.sizeBytes())
                 ? Optional.empty()
                 : Optional.of(new RaftException.Overloaded(
-                        "too many calls of the groups of this node are waiting for results already; nothing was done"));
-    }
-
-    private boolean hasCapacity(Call call) {
-        return open.isEmpty()
-                || (waiting.size() < kind.capacityFactor * MAX_WAITING
-                        && openBytes + call.sizeBytes() <= kind.capacityFactor * MAX_OPEN_BYTES);
+                        "the calls of this node that are waiting for results take all their memory; nothing was done"));
     }
 
     private void enqueue(PendingCall pending) {
@@ -228,7 +218,6 @@ final class CallQueue implements AutoCloseable {
     /** Ends a call, and returns whether it was waiting rather than in flight. */
     private boolean end(PendingCall pending) {
         open.remove(pending);
-        openBytes -= pending.call().sizeBytes();
         context.release(pending.call().sizeBytes());
         pending.end();
         probe = pending == probe ? null : probe;

@@ -14,11 +14,6 @@ public final class LogCacheBudget {
         this.limitBytes = limitBytes;
     }
 
-    static LogCacheBudget ofHeap() {
-        return new LogCacheBudget(
-                Math.max(2 * MAX_PER_GROUP, Runtime.getRuntime().maxMemory() / 16));
-    }
-
     /** The part of one group. Not thread-safe. */
     public final class Share {
         private boolean isActive;

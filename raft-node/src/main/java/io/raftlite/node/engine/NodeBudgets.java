@@ -3,6 +3,8 @@ package io.raftlite.node.engine;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.TokenBucket;
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.memory.MemoryPlan.Part;
 
 /**
  * The limits that exist once for each node, whatever the number of its groups.
@@ -23,14 +25,14 @@ public record NodeBudgets(
      * Creates the budgets of a node.
      *
      * @param rate the bytes a second for snapshots
-     * @param isPlain whether the node has one group, for whose open calls the limits of its lanes suffice
      */
-    public static NodeBudgets ofNode(long rate, boolean isPlain) {
+    public static NodeBudgets ofNode(long rate) {
+        MemoryPlan plan = MemoryPlan.ofProcess();
         return new NodeBudgets(
                 MemoryBudgets.ofHeap(),
-                ByteBudget.ofHeap(),
-                isPlain ? new ByteBudget(Long.MAX_VALUE / 2) : ByteBudget.ofHeap(),
-                LogCacheBudget.ofHeap(),
+                ByteBudget.withOverdraft(plan.bytes(Part.CALL_RESULTS)),
+                ByteBudget.within(plan.bytes(Part.OPEN_CALLS)),
+                new LogCacheBudget(plan.bytes(Part.LOG_CACHE)),
                 new TokenBucket(rate),
                 new TokenBucket(rate));
     }

@@ -170,7 +170,9 @@ public final class ApiDispatcher implements HttpHandler {
             receiveUpload(exchange, responseMemory, route);
             return;
         }
-        BodyReader reader = new BodyReader(exchange, MAX_BODY_BYTES, requestMemory, new BodyReader.Sink() {
+        // A body that the budget can never take is too large: a retry would not help.
+        int maxBytes = (int) Math.min(MAX_BODY_BYTES, requestMemory.maxBytes());
+        BodyReader reader = new BodyReader(exchange, maxBytes, requestMemory, new BodyReader.Sink() {
             @Override
             public void body(byte[] body) {
                 exchange.dispatch(
@@ -185,7 +187,11 @@ public final class ApiDispatcher implements HttpHandler {
                         exchange,
                         route,
                         Problem.TOO_LARGE.response(
-                                "the body has more than " + MAX_BODY_BYTES + " bytes", contextFor(exchange)));
+                                "the body has more than " + maxBytes + " bytes"
+                                        + (maxBytes < MAX_BODY_BYTES
+                                                ? "; send less at once, or give the node a larger heap"
+                                                : ""),
+                                contextFor(exchange)));
             }
 
             @Override

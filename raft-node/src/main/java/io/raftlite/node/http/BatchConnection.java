@@ -49,6 +49,9 @@ public final class BatchConnection {
     private static final int MAX_ROUTES = 4_096;
     private static final int MAX_TARGET_CHARACTERS = 512;
 
+    /** While memory is short, only so much is read at a time that the responses which decline it need no further memory. */
+    private static final int SHORT_READ_BYTES = 2 << 10;
+
     /** A frame must arrive within one or two of these periods. */
     private static final long CHECK_SECONDS = 15;
 
@@ -162,6 +165,9 @@ public final class BatchConnection {
     private void readable(StreamSourceChannel source) {
         try {
             ByteBuffer bytes = BUFFERS.get().clear();
+            if (responses.lacksMemory()) {
+                bytes.limit(SHORT_READ_BYTES);
+            }
             if (source.read(bytes) < 0) {
                 IoUtils.safeClose(connection);
             }
@@ -197,7 +203,7 @@ public final class BatchConnection {
             wasIncomplete = false;
             memory.release(MAX_FRAME_BYTES);
             responses.expect();
-            if (whole == null || !execute(number, whole.flip())) {
+            if (whole == null || responses.lacksMemory() || !execute(number, whole.flip())) {
                 responses.send(number, DECLINED, "");
             }
         }

@@ -49,6 +49,11 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
         sink.setWriteListener(writable -> write());
     }
 
+    /** Returns whether the memory for responses is used up, or the part of it that this client may take. */
+    boolean lacksMemory() {
+        return memory.isUsedUp();
+    }
+
     /** Counts a request, for which {@link #send} will be called. */
     synchronized void expect() {
         inFlight++;

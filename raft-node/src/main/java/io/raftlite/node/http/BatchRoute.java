@@ -24,6 +24,9 @@ public final class BatchRoute {
     private static final Set<String> PATHS =
             Set.of("/api/v1/submit-batch", "/api/v1/machine/submit", "/api/v1/machine/read");
 
+    /** The memory of a batch in flight besides its body. No connection limits the number of batches, so the budget must. */
+    private static final int BATCH_BYTES = 1 << 10;
+
     /** What a group serves to clients. */
     public record Api(List<Route> routes, ResponseContext context, AdmissionFilter admission, MemoryBudgets memory) {}
 
@@ -78,7 +81,8 @@ public final class BatchRoute {
         }
         ByteBudget.Share memory = api.memory.requests().open(client);
         int size = body.remaining();
-        if (!(size <= ByteBudget.SMALL_BYTES ? memory.takeSmall(size) : memory.take(size)) || !api.admission.enter()) {
+        if (!(size <= ByteBudget.SMALL_BYTES ? memory.takeSmall(BATCH_BYTES + size) : memory.take(BATCH_BYTES + size))
+                || !api.admission.enter()) {
             memory.close();
             return false;
         }

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.node.memory.MemoryPlan;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the connections of clients, so that enough file descriptors ({@code ulimit -n}) are left for peers and data
- * files: a node that cannot open its log must halt.
+ * files: a node that cannot open its log must halt. They must also fit into their part of the heap.
  */
 public final class ConnectionLimit {
     private static final Logger logger = LoggerFactory.getLogger(ConnectionLimit.class);
@@ -34,7 +35,7 @@ public final class ConnectionLimit {
     private static final int MAX_REQUESTS_PER_CLIENT = 5_000;
 
     private static final ConnectionLimit PROCESS =
-            new ConnectionLimit(Math.min(MAX_CONNECTIONS, Math.max(1, openFiles() / 5 * 2)));
+            new ConnectionLimit(Math.min(fitting(), Math.max(1, openFiles() / 5 * 2)));
 
     private final int limit;
     private final AtomicInteger open = new AtomicInteger();
@@ -53,6 +54,10 @@ public final class ConnectionLimit {
      */
     public static ConnectionLimit ofProcess() {
         return PROCESS;
+    }
+
+    private static int fitting() {
+        return (int) Math.min(MAX_CONNECTIONS, MemoryPlan.ofProcess().connections());
     }
 
     private static int openFiles() {
@@ -106,7 +111,10 @@ public final class ConnectionLimit {
             return false;
         }
         if (isReported.compareAndSet(false, true)) {
-            logger.warn("refuses clients: too many are connected limit={}, from \"ulimit -n\"", limit);
+            logger.warn(
+                    "refuses clients: too many are connected limit={}, from {}",
+                    limit,
+                    limit == fitting() ? "the size of the heap" : "\"ulimit -n\"");
         }
         return true;
     }

@@ -1,6 +1,8 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
+import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.memory.MemoryPlan.Part;
 
 /**
  * Limits the memory for client requests and responses. The budgets are separate, so that slowly read responses do not block
@@ -16,8 +18,8 @@ public record MemoryBudgets(ByteBudget requests, ByteBudget responses, ByteBudge
 
     public static MemoryBudgets ofHeap() {
         return new MemoryBudgets(
-                ByteBudget.ofHeap(),
-                ByteBudget.ofHeap(),
+                ByteBudget.within(MemoryPlan.ofProcess().bytes(Part.REQUESTS)),
+                ByteBudget.withOverdraft(MemoryPlan.ofProcess().bytes(Part.RESPONSES)),
                 new ByteBudget(FileTransfers.MAX),
                 new ByteBudget(FileTransfers.MAX));
     }

@@ -44,7 +44,8 @@ public final class GroupsDirectory implements AutoCloseable {
             long checkpointBytes,
             Duration checkpointInterval) {
         static Sizes defaults(Duration checkpointInterval) {
-            return new Sizes(DataDirectory.SEGMENT_BYTES, 32 << 10, 4 << 20, 8 << 20, checkpointInterval);
+            long checkpointBytes = Math.min(8 << 20, SharedLog.MAX_PENDING_BYTES / 2);
+            return new Sizes(DataDirectory.SEGMENT_BYTES, 32 << 10, 4 << 20, checkpointBytes, checkpointInterval);
         }
     }
 

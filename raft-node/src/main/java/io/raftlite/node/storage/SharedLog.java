@@ -6,6 +6,7 @@ import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.NodeId;
 import io.raftlite.Ready;
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.storage.SegmentWrite.SegmentId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,6 +50,9 @@ import org.slf4j.LoggerFactory;
 final class SharedLog {
     /** A larger write gains little from a shared fsync, and the other groups would wait for it. */
     static final int MAX_WRITE_BYTES = 64 << 10;
+
+    /** The part of the heap for pending writes. */
+    static final long MAX_PENDING_BYTES = MemoryPlan.ofProcess().bytes(MemoryPlan.Part.SHARED_LOG);
 
     static final String NAME = "shared-log";
     static final Birth BIRTH = new Birth(NAME, NAME, NodeId.of(NAME), Configuration.EMPTY);
@@ -227,7 +231,7 @@ final class SharedLog {
     private boolean write(List<ByteBuffer> writes) throws IOException {
         synchronized (writer) {
             requireWorkingDisk();
-            if (pendingBytes >= MAX_BACKLOG * checkpointBytes) {
+            if (pendingBytes >= Math.min(MAX_BACKLOG * checkpointBytes, MAX_PENDING_BYTES)) {
                 return false;
             }
             return tryUnlessFull(() -> {

@@ -1,5 +1,7 @@
 package io.raftlite.node.store;
 
+import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.memory.MemoryPlan.Part;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.NavigableMap;
@@ -19,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The lock of this object also guards the lists of pages of the histories.
  */
 final class HistoryBudget {
-    private static final long MIN_BYTES = 4 << 20;
     private static final long MAX_BYTES = 64 << 20;
-    private static final int SHARE_OF_HEAP = 32;
     private static final int MAX_PAGE_BYTES = 64 << 10;
     private static final int MIN_PAGE_BYTES = 512;
     private static final int PAGES_PER_STORE = 8;
@@ -44,8 +44,8 @@ final class HistoryBudget {
 
     /** Returns a budget of a small share of the heap. */
     static HistoryBudget ofHeap() {
-        long share = Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP;
-        return new HistoryBudget(Math.max(MIN_BYTES, Math.min(MAX_BYTES, share)), MAX_PAGE_BYTES);
+        long share = MemoryPlan.ofProcess().bytes(Part.HISTORY);
+        return new HistoryBudget(Math.min(MAX_BYTES, share), MAX_PAGE_BYTES);
     }
 
     synchronized void add(ChangeHistory history) {

@@ -3,6 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.StoreFactory;
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.memory.StateMemory;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,9 +16,13 @@ public final class StoreBudgets implements StoreFactory<RaftNode> {
     private final Map<String, LeaseQuotas.Client> leases = new ConcurrentHashMap<>();
 
     @Override
-    public Store<RaftNode> create(String name, Path spoolDirectory, MemoryBudgets bodies) {
+    public Store<RaftNode> create(String name, Path spoolDirectory, MemoryBudgets bodies, StateMemory memory) {
         StoreMachine machine = new StoreMachine(
-                StoreCapacity.ofHeap(name), new ChangeHistory(history), System::nanoTime, this, bodies);
+                new StoreCapacity(name, memory::storeLimitBytes, memory.storeBytes()),
+                new ChangeHistory(history),
+                System::nanoTime,
+                this,
+                bodies);
         return new Store<>(machine, node -> KeyValueRoutes.of(node, machine, spoolDirectory), machine::release);
     }
 

@@ -2,13 +2,11 @@ package io.raftlite.node.store;
 
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.kv.KeyValueMachine;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,9 +19,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreCapacity {
     private static final Logger logger = LoggerFactory.getLogger(StoreCapacity.class);
 
-    /** Heap that is reserved for the program itself, and for the log cache. */
-    private static final long OTHER_BYTES = 24 << 20;
-
     /**
      * A full store accepts writes again when a twentieth is free; otherwise the state would change with every command.
      */
@@ -34,13 +29,8 @@ public final class StoreCapacity {
 
     private static final long A_MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The size of all stores of this process, which share its heap. */
-    private static final AtomicLong OF_PROCESS = new AtomicLong();
-
-    private static final long LIMIT_OF_PROCESS = limitOfHeap();
-
     private final String name;
-    private final long processLimitBytes;
+    private final LongSupplier processLimitBytes;
     private final AtomicLong processBytes;
     private final AtomicLong heldBytes = new AtomicLong();
     private volatile long limitBytes;
@@ -57,42 +47,16 @@ public final class StoreCapacity {
      *
      * @param limitBytes the limit for all stores that share {@code processBytes}, the sum of their sizes
      */
-    StoreCapacity(String name, long limitBytes, AtomicLong processBytes) {
+    StoreCapacity(String name, LongSupplier limitBytes, AtomicLong processBytes) {
         this.name = name;
         this.processLimitBytes = limitBytes;
         this.processBytes = processBytes;
-        this.limitBytes = limitBytes;
-    }
-
-    /**
-     * Returns the limit for this process: seven tenths of the memory for long-lived objects, less a fixed part for the
-     * program, but at least a third. The rest is for large requests and responses, of which there are several copies,
-     * and for old values while a snapshot is being written.
-     */
-    static StoreCapacity ofHeap(String name) {
-        return new StoreCapacity(name, LIMIT_OF_PROCESS, OF_PROCESS);
-    }
-
-    private static long limitOfHeap() {
-        long heap = Runtime.getRuntime().maxMemory();
-        long stays = ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .mapToLong(StoreCapacity::maxBytes)
-                .max()
-                .orElse(heap);
-        // Some garbage collectors report the whole heap, but need a part of it for their own work.
-        long most = heap / 3 * 2;
-        long old = stays <= 0 ? most : Math.min(most, stays);
-        return Math.max(old / 3, old / 10 * 7 - OTHER_BYTES);
-    }
-
-    private static long maxBytes(MemoryPoolMXBean pool) {
-        return pool.getUsage() == null ? -1 : pool.getUsage().getMax();
+        this.limitBytes = limitBytes.getAsLong();
     }
 
     /** Returns the limit of this store in this process: what the other stores leave free. */
     long ownLimitBytes() {
-        return Math.max(0, processLimitBytes - (processBytes.get() - heldBytes.get()));
+        return Math.max(0, processLimitBytes.getAsLong() - (processBytes.get() - heldBytes.get()));
     }
 
     /** Returns the limit of the smallest voter. */
@@ -135,7 +99,8 @@ public final class StoreCapacity {
 
     /** Throws a refusal if the store is full and the command may let it grow. */
     void requireCapacity(ByteBuffer command) {
-        if (isFull && KeyValueMachine.mayGrow(command)) {
+        // The stores of a node learn their limits only once a second, and all of them see the same free memory.
+        if ((isFull || processBytes.get() > processLimitBytes.getAsLong()) && KeyValueMachine.mayGrow(command)) {
             throw OutOfResourceErrors.MEMORY;
         }
     }

@@ -1,13 +1,12 @@
 package io.raftlite.node.store;
 
+import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.memory.MemoryPlan.Part;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the watchers of all stores of a node, and limits the messages that wait for them. Thread-safe. */
 final class WatchBudget {
-    private static final int SHARE_OF_HEAP = 16;
-    private static final long MIN_BYTES = 16 << 20;
-
     private final long limitBytes;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger watchedStores = new AtomicInteger();
@@ -18,7 +17,7 @@ final class WatchBudget {
     }
 
     static WatchBudget ofHeap() {
-        return new WatchBudget(Math.max(MIN_BYTES, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
+        return new WatchBudget(MemoryPlan.ofProcess().bytes(Part.WATCHES));
     }
 
     AtomicInteger watchers() {

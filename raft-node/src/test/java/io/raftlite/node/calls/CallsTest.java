@@ -404,7 +404,8 @@ class CallsTest {
     void large_commands_in_flight_at_the_leader_do_not_use_up_its_memory() {
         openSession(SELF);
         ByteBuffer large = ByteBuffer.allocate(1 << 20);
-        long most = Math.max(4, Runtime.getRuntime().maxMemory() / (32 << 20));
+        int most = 4;
+        context.freeBytes = most * (1L << 20) + 1_000;
 
         List<CompletableFuture<Applied>> results = new ArrayList<>();
         for (int i = 0; i <= most; i++) {

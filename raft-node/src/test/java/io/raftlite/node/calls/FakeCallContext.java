@@ -57,6 +57,21 @@ public final class FakeCallContext implements CallContext {
     private NodeId transferTarget = NodeId.NONE;
     private long now;
 
+    /** The memory that is left for open calls. */
+    long freeBytes = Long.MAX_VALUE;
+
+    @Override
+    public boolean reserve(long bytes) {
+        boolean fits = bytes <= freeBytes;
+        freeBytes -= fits ? bytes : 0;
+        return fits;
+    }
+
+    @Override
+    public void release(long bytes) {
+        freeBytes += bytes;
+    }
+
     /** Makes a node the leader. */
     void lead(NodeId next) {
         leader = next;

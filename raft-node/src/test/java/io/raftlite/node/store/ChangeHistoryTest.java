@@ -3,10 +3,12 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.kv.ChangeListener;
+import io.raftlite.node.memory.MemoryPlan;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -80,7 +82,10 @@ class ChangeHistoryTest {
         "SET kéy=value, kéy=value"
     })
     void a_command_is_recorded_as_it_was_executed(String text, String change) {
-        StoreMachine machine = Machines.of(StoreCapacity.ofHeap("A"), history, System::nanoTime);
+        StoreMachine machine = Machines.of(
+                new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
+                history,
+                System::nanoTime);
         ByteBuffer whole = StandardCharsets.UTF_8.encode("before " + text + " after");
         machine.apply(1, 0, whole.slice(7, whole.remaining() - 13).asReadOnlyBuffer());
 

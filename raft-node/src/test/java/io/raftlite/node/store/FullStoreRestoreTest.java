@@ -35,7 +35,7 @@ class FullStoreRestoreTest {
     private static final String VALUE = "x".repeat(110_000);
 
     private final StoreMachine machine = Machines.of(
-            new StoreCapacity("A", LIMIT_BYTES, new AtomicLong()),
+            new StoreCapacity("A", () -> LIMIT_BYTES, new AtomicLong()),
             new ChangeHistory(HistoryBudget.ofHeap()),
             System::nanoTime);
     private RaftNode node;

@@ -1,6 +1,8 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.memory.MemoryPlan;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /** Creates stores that share no budget with others. */
@@ -8,7 +10,10 @@ final class Machines {
     private Machines() {}
 
     static StoreMachine named(String name) {
-        return of(StoreCapacity.ofHeap(name), new ChangeHistory(HistoryBudget.ofHeap()), System::nanoTime);
+        return of(
+                new StoreCapacity(name, MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
+                new ChangeHistory(HistoryBudget.ofHeap()),
+                System::nanoTime);
     }
 
     static StoreMachine of(StoreCapacity room, ChangeHistory history, LongSupplier nanoTime) {

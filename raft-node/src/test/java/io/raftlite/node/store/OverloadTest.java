@@ -71,7 +71,7 @@ class OverloadTest {
 
     private static ByteBudget.Share useUpForLarge(ByteBudget room) {
         ByteBudget.Share others = room.open();
-        while (others.take(ByteBudget.SMALL_BYTES)) {}
+        others.charge(others.maxBytes());
         return others;
     }
 
@@ -94,8 +94,8 @@ class OverloadTest {
             assertThat(done("SET x=1", 1_000)).isEqualTo(1_000);
             assertThat(done("GET large", 2)).isZero();
 
-            while (others.takeSmall(1_000)) {}
-            assertThat(done("GET small", 30)).isEqualTo(4);
+            others.charge(others.maxBytes() / 2);
+            assertThat(done("GET small", 30)).isZero();
             assertThat(done("SET x=1", 30)).isEqualTo(30);
         }
     }
@@ -138,7 +138,7 @@ class OverloadTest {
     private static void awaitNothingHeld(ByteBudget budget) {
         for (boolean isFree = false; !isFree; ) {
             try (ByteBudget.Share all = budget.open()) {
-                isFree = all.take(Math.max(16 << 20, Runtime.getRuntime().maxMemory() / 8));
+                isFree = all.take(all.maxBytes());
             }
         }
     }

@@ -31,7 +31,7 @@ class SmallMemberTest {
 
     private static StoreMachine machine(String name, long limitBytes) {
         return Machines.of(
-                new StoreCapacity(name, limitBytes, new AtomicLong()),
+                new StoreCapacity(name, () -> limitBytes, new AtomicLong()),
                 new ChangeHistory(HistoryBudget.ofHeap()),
                 System::nanoTime);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.RaftException;
+import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.Load;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreCapacityTest {
     private final AtomicLong all = new AtomicLong();
-    private final StoreCapacity capacity = new StoreCapacity("A", 1_000, all);
+    private final StoreCapacity capacity = new StoreCapacity("A", () -> 1_000, all);
 
     private static ByteBuffer command(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -76,15 +77,18 @@ class StoreCapacityTest {
     }
 
     @Test
-    void the_capacity_of_a_store_leaves_some_of_the_heap_free() {
-        assertThat(StoreCapacity.ofHeap("A").ownLimitBytes())
-                .isPositive()
-                .isLessThan(Runtime.getRuntime().maxMemory() / 10 * 9);
+    void a_store_refuses_to_grow_as_soon_as_the_other_stores_have_taken_the_memory() {
+        ByteBuffer set = ByteBuffer.wrap("SET x=1".getBytes(StandardCharsets.UTF_8));
+        capacity.requireCapacity(set);
+
+        new StoreCapacity("B", () -> 1_000, all).holds(1_001);
+
+        assertThatThrownBy(() -> capacity.requireCapacity(set)).isSameAs(OutOfResourceErrors.MEMORY);
     }
 
     @Test
     void stores_of_one_process_share_its_memory() {
-        StoreCapacity other = new StoreCapacity("B", 1_000, all);
+        StoreCapacity other = new StoreCapacity("B", () -> 1_000, all);
         capacity.holds(300);
 
         other.holds(800);

@@ -2,6 +2,7 @@ package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.LeaseCommand;
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -42,7 +44,7 @@ public class SimulatedStore implements StateMachine {
         this.listener = listener;
         this.history = new ChangeHistory(new HistoryBudget(historyBytes, PAGE_BYTES));
         this.machine = new StoreMachine(
-                StoreCapacity.ofHeap("simulated"),
+                new StoreCapacity("simulated", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
                 history,
                 () -> clock.map(LongSupplier::getAsLong).orElse(0L),
                 new StoreBudgets(),
