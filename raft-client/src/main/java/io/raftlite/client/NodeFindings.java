@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
@@ -113,6 +114,9 @@ final class NodeFindings {
                     "the disk of " + report.name() + " is slow: a write takes at least " + fsyncMillis + " ms",
                     "look at what else uses it, and measure it: raft-node bench-disk " + report.directory());
         }
+        for (JsonObject shortage : Json.objects(report.disk(), "shortages")) {
+            examineShortage(report, Json.string(shortage, "work"), Json.number(shortage, "missingBytes"));
+        }
         if (!report.text("slow").isEmpty()) {
             findings.add(new Finding(
                     false,
@@ -128,6 +132,22 @@ final class NodeFindings {
                     report.name() + " is drained: it leads only if no other member can",
                     Advice.of("to end that: ", undo)));
         }
+    }
+
+    private void examineShortage(StatusReport report, String work, long missingBytes) {
+        String missing = ((missingBytes + (1 << 20) - 1) >> 20) + " MiB";
+        String what =
+                switch (work) {
+                    case "copy" -> "a copy of its database, which another member needs to catch up";
+                    case "download" -> "the snapshot that it needs to catch up";
+                    default -> "a " + work;
+                };
+        boolean isRepeated = work.equals("copy") || work.equals("download");
+        problem(
+                "the disk of " + report.name() + " lacks " + missing + " for " + what,
+                "free " + missing + " on the disk of " + report.directory() + " at " + report.name()
+                        + ", or enlarge it; "
+                        + (isRepeated ? "the node then continues by itself" : "then repeat the " + work));
     }
 
     private static String timeout(StatusReport node) {

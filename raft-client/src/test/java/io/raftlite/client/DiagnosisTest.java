@@ -382,6 +382,16 @@ class DiagnosisTest {
     }
 
     @Test
+    void missing_disk_space_is_reported_with_its_amount_and_its_place() {
+        String disk = ",\"disk\":{\"directory\":\"/data/A\",\"shortages\":[{\"work\":\"copy\",\"missingBytes\":3145729}]}";
+
+        assertThat(findings(node("A", "leader", ABC, disk), node("B", "follower", ABC, ""), node("C", "follower", ABC, "")))
+                .startsWith("the disk of A lacks 4 MiB for a copy of its database")
+                .contains("free 4 MiB on the disk of /data/A at A")
+                .hasLineCount(1);
+    }
+
+    @Test
     void one_member_that_is_left_after_a_recovery_is_not_healthy() {
         String b = member("B", "voter");
         String recovered = ",\"clusterId\":\"new\",\"recoveries\":1,\"leader\":{\"id\":\"B\"}";

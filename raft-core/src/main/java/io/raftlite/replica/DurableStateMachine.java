@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
  * that batch. The machine stores the changes and the record in one transaction. From the records, the node learns the applied
  * index at its start, and the results that repeated commands must get. So each command is applied once, across a crash too.
  *
- * <p>All methods are called by one thread at a time, except {@link #validate}, {@link #copyTo} and those of a {@link View}. An
+ * <p>All methods are called by one thread at a time, except {@link #validate}, {@link #copyBytes}, {@link #copyTo} and those of a {@link View}. An
  * exception halts the node, unless the method says otherwise.
  */
 public interface DurableStateMachine extends StateMachine {
@@ -77,6 +77,17 @@ public interface DurableStateMachine extends StateMachine {
      */
     default boolean copyTo(Path directory) throws Exception {
         return false;
+    }
+
+    /**
+     * Returns how much disk space a copy or a stream of the database takes, roughly. The node reserves that much before {@link
+     * #copyTo}, and refuses the copy if the disk lacks it. Override this if a copy is much smaller than the database: hard links take
+     * no space. Called on the thread of {@code copyTo}. An exception fails only this copy.
+     *
+     * @param fileBytes the size of all files of the database
+     */
+    default long copyBytes(long fileBytes) throws Exception {
+        return fileBytes;
     }
 
     /** Closes the database, and drops the changes since the last commit. No view, copy or snapshot is in use. */

@@ -8,6 +8,9 @@ import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.ClusterId;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
+import io.raftlite.node.storage.FileTree;
 import io.raftlite.node.storage.RestoreMark;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -57,7 +60,7 @@ final class BackupBootstrap {
         Birth restored = new Birth(
                 config.clusterName(), clusterId(config, backup), config.self(), config.initialConfiguration());
         try (DataDirectory directory = host.open(config, restored)) {
-            begin(config, directory, backup, machine, database);
+            begin(host, config, directory, backup, machine, database);
         }
         return restored;
     }
@@ -77,7 +80,7 @@ final class BackupBootstrap {
         if (given.backup().isPresent()) {
             RestoreMark.write(config.data());
             try (DataDirectory directory = host.open(config, given.birth())) {
-                begin(config, directory, given.backup().get(), machine, database);
+                begin(host, config, directory, given.backup().get(), machine, database);
             }
         }
         return given.birth();
@@ -134,6 +137,20 @@ final class BackupBootstrap {
     }
 
     private static void begin(
+            NodeHost host,
+            NodeConfig config,
+            DataDirectory directory,
+            InitialBackup backup,
+            StateMachine machine,
+            Optional<NodeDatabase> database)
+            throws NodeException, IOException {
+        try (DiskReservation space = host.diskBudget().open(DiskBudget.Work.RESTORE, config.data())) {
+            space.require(FileTree.bytes(config.data()) + Files.size(backup.file()));
+            load(config, directory, backup, machine, database);
+        }
+    }
+
+    private static void load(
             NodeConfig config,
             DataDirectory directory,
             InitialBackup backup,

@@ -185,14 +185,15 @@ final class Engine implements ReplicaInternals {
         this.snapshots = directory
                 .<SnapshotStore>map(data -> database.isPresent()
                         ? new DatabaseSnapshots(
-                                data.log().snapshots(), database.get(), config.electionTimeout(), background)
+                                data.log().snapshots(), database.get(), host.diskBudget(), host.copySlots(), background)
                         : new DiskSnapshots(data.log().snapshots()))
                 .orElseGet(() -> new MemorySnapshots(memory));
         // The loop starts last: it publishes to the monitor, which is created with the replica's status.
         StatusMonitor[] first = new StatusMonitor[1];
         this.loop = new EventLoop(
                 host.loop(config.advertise()), status -> publish(first[0], status), meters::delay, this::halted);
-        this.fetcher = new SnapshotDownloader(config.name(), puller, snapshots, this::address, loop::call);
+        this.fetcher =
+                new SnapshotDownloader(config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call);
         LogLimit lines = host.logLines();
         transport.limitLog(() -> lines.takeLine(LogLimit.WARNING));
         meters.slowness().limitLog(() -> lines.takeLine(LogLimit.WARNING));

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.node.storage.DiskBudget;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.RaftException;
@@ -82,7 +83,8 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
             boolean isDone = create(request.lastOfPath(), kind, nodes(request), file, RESPONSE_WAIT);
             return new JsonBuilder().put("done", isDone).response();
         } catch (IOException failure) {
-            return Problem.BAD_BACKUP.response(String.valueOf(failure.getMessage()), context);
+            Problem problem = DiskBudget.isFullDisk(failure) ? Problem.DISK_FULL : Problem.BAD_BACKUP;
+            return problem.response(String.valueOf(failure.getMessage()), context);
         } catch (RaftException failure) {
             return Problem.of(failure)
                     .withHint("see the groups: raft-client groups", String.valueOf(failure.getMessage()), context);

@@ -14,8 +14,8 @@ import io.raftlite.node.engine.PeriodicChecks;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.OwnerOnlyFiles;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -55,21 +55,22 @@ final class LeadershipDrain implements DrainRoutes.Node {
     private static final Logger logger = LoggerFactory.getLogger(LeadershipDrain.class);
     private static final String FILE = "drained";
     private static final int PRIORITY = 1;
-    private static final long MIN_FREE_BYTES = 8 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int BACKOFF_TIMEOUTS = 5;
     /** Under load, the slower follower always lacks some committed entries. */
     private static final long MAX_LAG = 10_000;
 
     private final NodeConfig config;
+    private final DiskBudget disk;
     private final PeerApiClient peers;
     private final Set<Group> groups = ConcurrentHashMap.newKeySet();
     private final SerialTask task;
     private volatile boolean isDrained;
     private volatile long nextNanos = System.nanoTime();
 
-    LeadershipDrain(NodeConfig config, PeerApiClient peers, PeriodicChecks checks) {
+    LeadershipDrain(NodeConfig config, DiskBudget disk, PeerApiClient peers, PeriodicChecks checks) {
         this.config = config;
+        this.disk = disk;
         this.peers = peers;
         this.isDrained = !config.inMemory() && Files.exists(config.data().resolve(FILE));
         this.task = checks.add(config.name() + " [LEADER] the drain", () -> isDrained, this::transferAll);
@@ -133,11 +134,9 @@ final class LeadershipDrain implements DrainRoutes.Node {
 
     /** Returns whether this node may be given leaderships. A quiescent group writes nothing, so it cannot notice a full disk itself. */
     boolean takesLeadership() {
-        File disk = config.data().toFile();
-        boolean lacksSpace = !config.inMemory() && disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES;
         return !isDrained
                 && config.tuning().priority() > 0
-                && !lacksSpace
+                && !disk.isExhausted()
                 && groups.stream().noneMatch(group -> group.engine.isDiskFull());
     }
 

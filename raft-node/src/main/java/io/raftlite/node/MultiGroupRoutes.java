@@ -27,6 +27,7 @@ import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.ResponseWriter;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
+import io.raftlite.node.storage.DiskBudget;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -271,6 +272,11 @@ final class MultiGroupRoutes implements ResponseContext {
     @Override
     public String name() {
         return config.name();
+    }
+
+    @Override
+    public DiskBudget diskBudget() {
+        return host.diskBudget();
     }
 
     @Override

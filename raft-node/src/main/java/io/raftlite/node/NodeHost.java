@@ -6,6 +6,7 @@ import io.raftlite.http.Links;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.calls.SerialExecutor;
 import io.raftlite.node.calls.SharedThreads;
+import io.raftlite.node.engine.DatabaseSnapshots;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.GroupScheduler;
 import io.raftlite.node.engine.HeapMonitor;
@@ -21,6 +22,7 @@ import io.raftlite.node.memory.StateMemory;
 import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.Platform;
 import io.raftlite.node.storage.StorageException;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -64,6 +67,11 @@ final class NodeHost implements AutoCloseable {
     private final NodeSecurity security;
     /** The directories of the groups, and their shared log; empty at a plain node, and in memory. */
     private final Optional<GroupsDirectory> disk;
+
+    private final DiskBudget diskBudget;
+
+    /** Counts the large databases that are being copied for other members. */
+    private final Semaphore copySlots = new Semaphore(DatabaseSnapshots.MAX_LARGE_COPIES);
 
     private final Links links;
     private final SharedThreads workers;
@@ -103,6 +111,9 @@ final class NodeHost implements AutoCloseable {
         StagedPlan staged = NodeRecovery.readPlan(config);
         this.security = NodeSecurity.of(config);
         this.disk = isPlain || config.inMemory() ? Optional.empty() : Optional.of(openGroups(config));
+        this.diskBudget = config.inMemory()
+                ? DiskBudget.UNLIMITED
+                : DiskBudget.of(config.data(), config.tuning().snapshotBytes(), disk.map(GroupsDirectory::trash));
         this.links = new Links(name, config.electionTimeout(), security.calls(), plan.bytes(Part.PEERS));
         config.members().keySet().forEach(links::addNode);
         this.workers = new SharedThreads(threads("raft-work-" + name, true));
@@ -119,7 +130,7 @@ final class NodeHost implements AutoCloseable {
         this.memory = new StateMemory(name, plan, new ResultFile(name, spool));
         plan.warning().ifPresent(warning -> logger.warn("{} [STATE] {}", name, warning));
         this.checks = new PeriodicChecks(background);
-        this.drain = new LeadershipDrain(config, security.peers(), checks);
+        this.drain = new LeadershipDrain(config, diskBudget, security.peers(), checks);
         this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
         security.tokens()
                 .ifPresent(
@@ -271,6 +282,14 @@ final class NodeHost implements AutoCloseable {
     /** Returns the memory for the groups, their sessions and their stores. */
     StateMemory memory() {
         return memory;
+    }
+
+    DiskBudget diskBudget() {
+        return diskBudget;
+    }
+
+    Semaphore copySlots() {
+        return copySlots;
     }
 
     /** Returns the limits for one more group, which leave something to the others if there can be any. */

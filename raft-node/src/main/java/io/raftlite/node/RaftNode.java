@@ -182,6 +182,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 this.machine,
                 database,
                 trial,
+                host.diskBudget(),
                 engine::logTimeMillis,
                 () -> host.catalogFields(config));
         // The catalog takes no restore, so its backups would be useless.
@@ -664,6 +665,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 lifecycle.cause().map(String::valueOf),
                 security.protection(),
                 machineReport,
+                host.diskBudget(),
                 host.drain(),
                 host.recovery().coordinator()::routes,
                 host.recovery().awaitsRestart(config),

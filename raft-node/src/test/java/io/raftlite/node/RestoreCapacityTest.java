@@ -117,6 +117,18 @@ class RestoreCapacityTest {
         }
     }
 
+    @Test
+    void the_headroom_of_a_member_does_not_count_as_space_for_a_restore() throws Exception {
+        paddingBytes = 3 << 20;
+        try (FakeLeader member = member("{\"disk\":{\"freeBytes\":50000000,\"availableBytes\":0}}")) {
+            addMember(member.address());
+
+            assertThatThrownBy(() -> node.restore(backup))
+                    .isInstanceOf(RaftException.Rejected.class)
+                    .hasMessageContaining("the member B, which lacks 4 MiB");
+        }
+    }
+
     /** Release 1.1 copies the old state into its heap after the commit. */
     @Test
     void a_member_of_release_1_1_whose_heap_cannot_hold_the_old_state_prevents_the_restore() throws Exception {

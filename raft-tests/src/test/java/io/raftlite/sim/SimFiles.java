@@ -104,6 +104,10 @@ public final class SimFiles {
         return exists(path) && !isDirectory(path);
     }
 
+    public static boolean isSymbolicLink(Path path) {
+        return false;
+    }
+
     public static long size(Path file) throws IOException {
         return ownVolume().bytes(file).length;
     }

@@ -198,6 +198,11 @@ final class SnapshotDownload implements Runnable {
         }
         etag = tag;
         totalBytes = length;
+        try {
+            sink.expect(length);
+        } catch (IOException e) {
+            throw new GiveUpException("it cannot be written on this node: " + e.getMessage());
+        }
     }
 
     private void restart() throws GiveUpException {

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ public final class SnapshotHandler implements HttpHandler {
     private final Map<NodeId, HttpServerExchange> transfers = new ConcurrentHashMap<>();
     private final Executor threads;
 
+    private final AtomicReference<String> lastFailure = new AtomicReference<>("");
     private volatile boolean isClosed;
 
     SnapshotHandler(
@@ -117,7 +119,10 @@ public final class SnapshotHandler implements HttpHandler {
         } catch (SnapshotSource.NotReadyException e) {
             Responder.refuse(exchange, Refusal.notReady(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
-            logger.warn("cannot send snapshot last={} peer={} reason=\"{}\"", last, to, e.toString());
+            // The peer repeats its request several times a second.
+            if (!e.toString().equals(lastFailure.getAndSet(e.toString())) || exchange.isResponseStarted()) {
+                logger.warn("cannot send snapshot last={} peer={} reason=\"{}\"", last, to, e.toString());
+            }
             if (exchange.isResponseStarted()) {
                 // The receiver notices that the body is incomplete, and asks for the rest.
                 IoUtils.safeClose(exchange.getConnection());

@@ -8,6 +8,9 @@ public interface SnapshotSink {
     /** Returns how many bytes were written since the beginning or the last {@link #restart}. */
     long receivedBytes();
 
+    /** Announces the size of all bytes, before the first one, and again after a {@link #restart}. An exception ends the download. */
+    default void expect(long totalBytes) throws IOException {}
+
     /** Discards what was written; the bytes follow again from the first one. */
     void restart() throws IOException;
 

@@ -8,6 +8,7 @@ import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.storage.DiskBudget;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
@@ -53,6 +54,11 @@ public final class MembershipView implements ResponseContext {
     @Override
     public AccessDeniedLog refusals() {
         return node.refusals();
+    }
+
+    @Override
+    public DiskBudget diskBudget() {
+        return node.report().diskBudget();
     }
 
     @Override

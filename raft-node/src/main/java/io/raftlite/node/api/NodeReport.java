@@ -1,5 +1,6 @@
 package io.raftlite.node.api;
 
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.http.PeerStatus;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param halted why the node has halted, if it has
  * @param protection who can use the node
  * @param machine the state machine's part of the status, if it has one
+ * @param diskBudget the budget of the whole node
  * @param drain that of the whole node
  * @param recovery creates the routes for a recovery of the whole node
  * @param awaitsRestart whether it has stored the plan of a recovery, and applies it at its next start
@@ -49,6 +51,7 @@ public record NodeReport(
         Optional<String> halted,
         Protection protection,
         Optional<MachineReport> machine,
+        DiskBudget diskBudget,
         DrainRoutes.Node drain,
         Function<ResponseContext, List<Route>> recovery,
         boolean awaitsRestart,

@@ -1,5 +1,6 @@
 package io.raftlite.node.api;
 
+import io.raftlite.node.storage.DiskBudget;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
@@ -71,7 +72,7 @@ public final class StatusHandlers {
                 .put("configurationIndex", status.configurationIndex())
                 .put("snapshot", describe(status.snapshot(), report.snapshot().get()))
                 .put("diskFull", report.isDiskFull())
-                .put("disk", used.disk().map(disk -> describe(disk, used.fsyncs())))
+                .put("disk", used.disk().map(disk -> describe(disk, used.fsyncs(), report.diskBudget())))
                 .put("transfers", FileTransfers.preparing())
                 .put("slow", report.slow())
                 .put("failingTask", report.failingTask())
@@ -111,14 +112,27 @@ public final class StatusHandlers {
                 .put("totalBytes", receiving.totalBytes());
     }
 
-    private static JsonBuilder describe(DiskUsage disk, FsyncTimes fsyncs) {
+    private static JsonBuilder describe(DiskUsage disk, FsyncTimes fsyncs, DiskBudget budget) {
         return new JsonBuilder()
                 .put("directory", disk.directory())
                 .put("fastestFlushMillis", TimeUnit.NANOSECONDS.toMillis(fsyncs.fastestNanos()))
                 .put("logBytes", disk.logBytes())
                 .put("snapshotBytes", disk.snapshotBytes())
                 .put("trashBytes", disk.trashBytes())
-                .put("freeBytes", disk.freeBytes());
+                .put("freeBytes", disk.freeBytes())
+                .add(budget.report().map(StatusHandlers::describe).orElseGet(JsonBuilder::new));
+    }
+
+    private static JsonBuilder describe(DiskBudget.Report budget) {
+        List<JsonBuilder> shortages = budget.shortages().stream()
+                .map(shortage ->
+                        new JsonBuilder().put("work", shortage.work().code()).put("missingBytes", shortage.missingBytes()))
+                .toList();
+        return new JsonBuilder()
+                .put("headroomBytes", budget.headroomBytes())
+                .put("reservedBytes", budget.reservedBytes())
+                .put("availableBytes", budget.availableBytes())
+                .put("shortages", shortages);
     }
 
     private static JsonBuilder describe(NodeReport.Protection protection) {

@@ -3,7 +3,7 @@ package io.raftlite.node.backup;
 import io.raftlite.RaftException;
 import io.raftlite.node.state.ApplierWait;
 import io.raftlite.node.state.NodeDatabase;
-import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.replica.DatabaseStore.Replacement;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -77,7 +76,7 @@ public final class BackupTrial {
             throw RestoreCapacity.refusal("the state in the backup does not fit into the heap beside the current one;"
                     + " give every node a larger heap (-Xmx), or restore into a new cluster");
         }
-        if (isFullDisk(reason)) {
+        if (DiskBudget.isFullDisk(reason)) {
             throw RestoreCapacity.refusal(
                     "the disk of this member is too full to try the backup (" + reason + "); free space there");
         }
@@ -152,12 +151,5 @@ public final class BackupTrial {
 
     private static IOException stopped() {
         return Backups.unchanged(new RaftException.NodeStopped("this node has stopped"));
-    }
-
-    /** Returns whether a database has failed for lack of disk space. */
-    static boolean isFullDisk(Throwable failure) {
-        IOException both = new IOException(failure + " " + Objects.requireNonNullElse(failure.getCause(), failure));
-        // SQLite has its own message for it.
-        return DataDirectory.isFull(both) || both.toString().contains("disk is full");
     }
 }

@@ -3,6 +3,8 @@ package io.raftlite.node.backup;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.replica.Snapshot;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Writes the state of a cluster to a file, and restores it from one; blocks the calling thread. */
@@ -28,6 +31,11 @@ public final class Backups {
     public interface Source {
         /** Returns the name of the cluster. */
         String clusterName();
+
+        /** Opens the reservation for the file of a backup. */
+        default DiskReservation reserve(Path file) throws IOException {
+            return DiskBudget.UNLIMITED.open(DiskBudget.Work.BACKUP, file);
+        }
 
         /** Captures the state, with everything that was acknowledged before the call. */
         CompletableFuture<Captured> capture();
@@ -56,17 +64,18 @@ public final class Backups {
         requireNew(target);
         Path part = Files.createTempFile(directory, target.getFileName() + ".", ".part");
         try {
-            long index;
-            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            AtomicLong index = new AtomicLong();
+            try (DiskReservation space = node.reserve(part);
+                    FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
-                index = writeTo(out);
+                space.write(reserved -> index.set(writeTo(reserved)), out);
                 out.flush();
                 channel.force(true);
             }
             requireNew(target);
             Files.move(part, target);
             DataDirectory.sync(directory);
-            return index;
+            return index.get();
         } finally {
             Files.deleteIfExists(part);
         }

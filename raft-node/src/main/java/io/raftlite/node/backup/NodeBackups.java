@@ -12,6 +12,8 @@ import io.raftlite.node.calls.Calls;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Snapshot;
@@ -57,6 +59,11 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final RestorableMachine restorable;
     private final Optional<NodeDatabase> database;
     private final BackupTrial trial;
+    private final DiskBudget disk;
+
+    /** The space that an open restore has yet to take at this member, whichever member sends it. */
+    private final DiskReservation openRestore;
+
     private final LongSupplier logTimeMillis;
     private final Supplier<String> catalogFields;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
@@ -73,11 +80,15 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             NodeStateMachine machine,
             Optional<NodeDatabase> database,
             BackupTrial trial,
+            DiskBudget disk,
             LongSupplier logTimeMillis,
             Supplier<String> catalogFields) {
         this.catalogFields = catalogFields;
         this.logTimeMillis = logTimeMillis;
         this.trial = trial;
+        this.disk = disk;
+        this.openRestore = disk.open(DiskBudget.Work.RESTORE, () -> 0);
+        node.onceServed(openRestore::close);
         this.database = database;
         this.node = node;
         this.birth = birth;
@@ -93,6 +104,14 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     @Override
     public String clusterName() {
         return birth.clusterName();
+    }
+
+    /** A database reserves its file before the copy from which it is written, so that a refusal says what both need. */
+    @Override
+    public DiskReservation reserve(Path file) throws IOException {
+        DiskReservation space = disk.at(file).open(DiskBudget.Work.BACKUP, file);
+        space.claim(database.map(NodeDatabase::sizeBytes).orElse(0L));
+        return space;
     }
 
     @Override
@@ -124,7 +143,8 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         if (database.isPresent()) {
             // The copy is made when the backup is written, so it may have later commands too.
             return calls.read(NodeStateMachine.BARRIER)
-                    .thenApply(applied -> new StateAt(applied.index(), database.get()::backUpTo));
+                    .thenApply(applied ->
+                            new StateAt(applied.index(), out -> database.get().backUpTo(out, disk)));
         }
         // A read that has timed out may still run, before or after the one that repeats it.
         AtomicReference<Optional<Snapshot>> slot = new AtomicReference<>(Optional.of(out -> {}));
@@ -206,10 +226,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                         + " runs a program without one; upgrade it, or remove it");
             }
         });
-        RestoreCapacity.require(node, restorable, others, maxBytes, stateBytes);
-        // A member without a leader, or one that is catching up, would stop its machine for the trial in vain.
-        Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
-        trial.run(file);
+        // From the first command on, each member claims the space by itself; see check.
+        try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
+            new RestoreCapacity(node, restorable, space).require(others, maxBytes, stateBytes);
+            // A member without a leader, or one that is catching up, would stop its machine for the trial in vain.
+            Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
+            trial.run(file);
+        }
         long exactBytes = Backup.contentBytes(file);
         Backup.Header header = Backup.header(file);
         continueAbove(header, header.resumeTimeMillis(Instant.now()), () -> others);
@@ -305,9 +328,25 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             throws IOException {
         Map<NodeId, PeerReport> others = askOthers();
         others.forEach((id, report) -> check.accept(node.name(id), report));
-        RestoreCapacity.require(node, restorable, others, maxBytes, 0);
+        try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
+            new RestoreCapacity(node, restorable, space).require(others, maxBytes, 0);
+        }
         continueAbove(backup, 0, () -> others);
         return new RestoreSender(this, this::awaitCompletion).restore(content, maxBytes, List.of(first));
+    }
+
+    /**
+     * Checks the disks of all members for a backup that the machine restores with commands of its own. Blocks.
+     *
+     * @throws RaftException.Rejected if one lacks the space
+     */
+    public void requireSpaceForCommands(long backupBytes) {
+        if (backupBytes > DiskBudget.SMALL_BYTES) {
+            try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
+                // The log has the backup once, and so has the next snapshot.
+                new RestoreCapacity(node, restorable, space).requireDisks(askOthers(), 2 * backupBytes, 0);
+            }
+        }
     }
 
     /** Returns the fields about restores in the node's status. */
@@ -334,13 +373,19 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     /** Returns whether {@link #check} may have work. */
     public boolean isDue() {
-        return restorable.isRestoring() || restorable.needsSnapshot().get();
+        return restorable.isRestoring()
+                || openRestore.isOpen()
+                || restorable.needsSnapshot().get();
     }
 
     /** Drops an abandoned restore, and takes a snapshot after a restore, which frees its disk space; called once a second. */
     public void check() {
         if (restorable.needsSnapshot().getAndSet(false)) {
             var unused = node.takeSnapshot();
+        }
+        openRestore.claim(restorable.unwrittenBytes());
+        if (node.isStopping()) {
+            openRestore.close();
         }
         long lastIndex = restorable.isReplacing() ? PendingRestore.NONE : restorable.lastIndex();
         if (abandoned.isAbandoned(lastIndex, System.nanoTime()) && node.status().isLeader()) {

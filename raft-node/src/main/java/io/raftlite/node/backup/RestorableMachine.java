@@ -5,6 +5,7 @@ import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -89,6 +90,17 @@ public final class RestorableMachine implements StateMachine, MachineReport {
     long lastIndex() {
         PendingRestore restore = pending;
         return restore == null ? PendingRestore.NONE : restore.lastIndex();
+    }
+
+    /** Returns roughly how much disk space the current restore has yet to take; 0 if there is none. Thread-safe. */
+    long unwrittenBytes() {
+        PendingRestore restore = pending;
+        if (restore == null) {
+            return 0;
+        }
+        // The spool and the log have the chunks so far. The limit keeps the sum of a made-up size from overflowing.
+        long maxBytes = Math.min(restore.maxBytes(), 1L << 50);
+        return RestoreCapacity.diskBytes(this, maxBytes, 0) - 2 * restore.bytes();
     }
 
     /** Returns whether the machine is reading a backup. Thread-safe. */
@@ -324,7 +336,7 @@ public final class RestorableMachine implements StateMachine, MachineReport {
 
     /** Halts this member if its disk is too full for the new database: the other members accept the backup. */
     private void requireNoFullDisk(Throwable failure) {
-        if (hasDatabase() && BackupTrial.isFullDisk(failure)) {
+        if (hasDatabase() && DiskBudget.isFullDisk(failure)) {
             throw new IllegalStateException(
                     "the disk is too full for the backup; free space in " + directory + ", and start the node again",
                     failure);

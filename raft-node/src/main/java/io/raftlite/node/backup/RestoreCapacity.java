@@ -4,7 +4,8 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.members.PeerReport;
-import io.raftlite.node.storage.DiskUsage;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,39 +24,21 @@ final class RestoreCapacity {
     /** The spool has the backup once. The log, the latest snapshot and the next one have each chunk twice at most. */
     private static final int COPIES = 3;
 
-    /**
-     * What a member can hold.
-     *
-     * @param heapBytes the maximum size of a backup, if it keeps the chunks in its heap
-     * @param freeBytes the free space on its disk; 0 if unknown
-     * @param copiesIntoHeap whether it keeps the copy of the old state in its heap, as release 1.1 does
-     */
-    private record Capacity(long heapBytes, long freeBytes, boolean copiesIntoHeap) {
-        static Capacity of(PeerReport report) {
-            return new Capacity(
-                    report.number(RestorableMachine.LIMIT, Long.MAX_VALUE),
-                    report.freeDiskBytes(),
-                    report.isBefore(1, 2));
-        }
+    private final ServedNode node;
+    private final RestorableMachine own;
+    private final DiskReservation space;
 
-        void require(String name, long backupBytes, long stateBytes, long diskBytes) {
-            if (heapBytes < backupBytes) {
-                throw refusal("the backup is larger than the " + (heapBytes >> 20) + " MiB that the member " + name
-                        + " can restore; " + (copiesIntoHeap ? "upgrade it" : "give it a data directory")
-                        + ", or give it a larger heap (-Xmx)");
-            }
-            if (copiesIntoHeap && heapBytes < stateBytes) {
-                throw refusal("the member " + name + " runs release 1.1, which copies the current state of "
-                        + (stateBytes >> 20) + " MiB into its heap; upgrade it");
-            }
-            if (freeBytes > 0 && freeBytes < diskBytes) {
-                throw refusal("the restore needs " + ((diskBytes >> 20) + 1) + " MiB on each disk; free space on the"
-                        + " disk of the member " + name);
-            }
-        }
+    /** @param space gets the space at this member */
+    RestoreCapacity(ServedNode node, RestorableMachine own, DiskReservation space) {
+        this.node = node;
+        this.own = own;
+        this.space = space;
     }
 
-    private RestoreCapacity() {}
+    /** Returns the disk space that a restore takes at each member. A new database is built beside the old one. */
+    static long diskBytes(RestorableMachine machine, long backupBytes, long stateBytes) {
+        return COPIES * backupBytes + (machine.hasDatabase() ? backupBytes : machine.copiesState() ? stateBytes : 0);
+    }
 
     /**
      * Checks all members. One that does not respond prevents no restore: it may be the reason for it.
@@ -64,15 +47,9 @@ final class RestoreCapacity {
      * @param others the status of each other member, which is empty if it does not respond
      * @throws RaftException.Rejected if a member lacks the capacity
      */
-    static void require(
-            ServedNode node, RestorableMachine own, Map<NodeId, PeerReport> others, long backupBytes, long stateBytes) {
-        // A new database is built beside the old one.
-        long diskBytes = COPIES * backupBytes + (own.hasDatabase() ? backupBytes : own.copiesState() ? stateBytes : 0);
+    void require(Map<NodeId, PeerReport> others, long backupBytes, long stateBytes) {
         String self = node.name(node.status().self());
-        long freeBytes = node.resources().disk().map(DiskUsage::availableBytes).orElse(0L);
-        // The trial copies the state of every machine in memory, and deletes the copy before the restore begins.
-        new Capacity(own.limitBytes(), freeBytes, false)
-                .require(self, backupBytes, stateBytes, Math.max(diskBytes, stateBytes));
+        requireHeap(self, own.limitBytes(), backupBytes, "give it a data directory");
         others.forEach((id, report) -> {
             if (report.json().isEmpty()) {
                 logger.warn(
@@ -81,8 +58,45 @@ final class RestoreCapacity {
                         self,
                         node.name(id),
                         backupBytes);
-            } else {
-                Capacity.of(report).require(node.name(id), backupBytes, stateBytes, diskBytes);
+            }
+            long heapBytes = report.number(RestorableMachine.LIMIT, Long.MAX_VALUE);
+            boolean copiesIntoHeap = report.isBefore(1, 2);
+            requireHeap(
+                    node.name(id), heapBytes, backupBytes, copiesIntoHeap ? "upgrade it" : "give it a data directory");
+            if (copiesIntoHeap && heapBytes < stateBytes) {
+                throw refusal("the member " + node.name(id) + " runs release 1.1, which copies the current state of "
+                        + (stateBytes >> 20) + " MiB into its heap; upgrade it");
+            }
+        });
+        // The trial copies the state of every machine in memory, and deletes the copy before the restore begins.
+        requireDisks(others, diskBytes(own, backupBytes, stateBytes), stateBytes);
+    }
+
+    private static void requireHeap(String name, long heapBytes, long backupBytes, String remedy) {
+        if (heapBytes < backupBytes) {
+            throw refusal("the backup is larger than the " + (heapBytes >> 20) + " MiB that the member " + name
+                    + " can restore; " + remedy + ", or give it a larger heap (-Xmx)");
+        }
+    }
+
+    /**
+     * Checks that each member has {@code diskBytes} available, and reserves them here.
+     *
+     * @param trialBytes what this member needs before the restore begins
+     */
+    void requireDisks(Map<NodeId, PeerReport> others, long diskBytes, long trialBytes) {
+        try {
+            space.require(Math.max(diskBytes, trialBytes));
+        } catch (IOException noSpace) {
+            throw refusal("at the member " + node.name(node.status().self()) + ", " + noSpace.getMessage());
+        }
+        others.forEach((id, report) -> {
+            long availableBytes = report.availableDiskBytes(diskBytes <= DiskBudget.SMALL_BYTES);
+            if (availableBytes < diskBytes) {
+                throw refusal(
+                        "the restore needs " + DiskBudget.mebibytes(diskBytes) + " MiB on each disk; free space on the"
+                                + " disk of the member " + node.name(id) + ", which lacks "
+                                + DiskBudget.mebibytes(diskBytes - availableBytes) + " MiB");
             }
         });
     }

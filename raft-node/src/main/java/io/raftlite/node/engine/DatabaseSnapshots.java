@@ -7,6 +7,8 @@ import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.state.StateDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.node.storage.SnapshotFiles;
 import io.raftlite.replica.DurableState;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -38,23 +41,35 @@ public final class DatabaseSnapshots implements SnapshotStore {
     /** A copy is kept this long after its last use, so that an interrupted download resumes. */
     private static final Duration KEEP = Duration.ofSeconds(15);
 
-    /** How long a request waits for the copy. Shorter than the peer's timeout, which is ten election timeouts. */
-    private final Duration readyTimeout;
+    /**
+     * How long the request that starts a copy waits for it. A request occupies a transfer slot at both nodes, so after that the peer
+     * polls.
+     */
+    private static final Duration READY_TIMEOUT = Duration.ofMillis(250);
+
+    /** How many large databases a node copies at a time; more would only compete for its disk. */
+    public static final int MAX_LARGE_COPIES = 4;
+
+    private static final long LARGE_BYTES = 16 << 20;
 
     private final SnapshotFiles files;
     private final DiskSnapshots plain;
     private final NodeDatabase database;
+    private final DiskBudget disk;
+    private final Semaphore copySlots;
     private final Executor background;
 
     /** The copies of the database, by snapshot. Guarded by itself. */
     private final Map<EntryId, Export> exports = new HashMap<>();
 
+    /** @param copySlots the node's {@link #MAX_LARGE_COPIES} permits */
     public DatabaseSnapshots(
-            SnapshotFiles files, NodeDatabase database, Duration electionTimeout, Executor background) {
+            SnapshotFiles files, NodeDatabase database, DiskBudget disk, Semaphore copySlots, Executor background) {
         this.files = files;
         this.plain = new DiskSnapshots(files);
         this.database = database;
-        this.readyTimeout = electionTimeout.multipliedBy(3);
+        this.disk = disk;
+        this.copySlots = copySlots;
         this.background = background;
     }
 
@@ -62,18 +77,35 @@ public final class DatabaseSnapshots implements SnapshotStore {
     public Optional<Content> open(long index, long term) throws IOException {
         EntryId last = new EntryId(index, term);
         Export export;
+        Duration timeout = Duration.ZERO;
         synchronized (exports) {
             export = exports.get(last);
             if (export == null) {
                 if (files.sizeBytes(last) == 0 || !isReference(last)) {
                     return plain.open(index, term);
                 }
-                export = new Export(last);
+                export = start(last);
                 exports.put(last, export);
+                timeout = READY_TIMEOUT;
             }
             export.users++;
         }
-        return Optional.of(export.await());
+        return Optional.of(export.await(timeout));
+    }
+
+    private Export start(EntryId last) throws IOException {
+        int slots = database.sizeBytes() >= LARGE_BYTES ? 1 : 0;
+        if (!copySlots.tryAcquire(slots)) {
+            throw new NotReadyException("this node is copying " + MAX_LARGE_COPIES + " other databases");
+        }
+        try {
+            Export export = new Export(last);
+            var unused = export.archive.whenComplete((written, failure) -> copySlots.release(slots));
+            return export;
+        } catch (IOException | RuntimeException failure) {
+            copySlots.release(slots);
+            throw failure;
+        }
     }
 
     private boolean isReference(EntryId last) throws IOException {
@@ -87,6 +119,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
         private final EntryId last;
         private final String etag = UUID.randomUUID().toString();
         private final Path directory;
+        private final DiskReservation space;
         private final CompletableFuture<Archive> archive;
 
         // Both counters are guarded by the map of exports.
@@ -96,13 +129,15 @@ public final class DatabaseSnapshots implements SnapshotStore {
         Export(EntryId last) throws IOException {
             this.last = last;
             this.directory = database.directory().temporary();
+            this.space = disk.open(DiskBudget.Work.COPY, directory);
             this.archive = CompletableFuture.supplyAsync(this::write, background);
         }
 
         private Archive write() {
             try {
+                space.require(files.sizeBytes(last));
                 files.copy(last, directory.resolve(SNAPSHOT));
-                database.exportTo(directory, last.index());
+                database.exportTo(directory, last.index(), space);
                 return new Archive(directory);
             } catch (IOException | RuntimeException failure) {
                 // Delete the partial copy at once, because the disk may be full. The failed export stays in the map for
@@ -112,14 +147,14 @@ public final class DatabaseSnapshots implements SnapshotStore {
                         exports.remove(last, this);
                     }
                 });
-                StateDirectory.discard(directory);
+                delete();
                 throw new CompletionException(failure);
             }
         }
 
-        Content await() throws IOException {
+        Content await(Duration timeout) throws IOException {
             try {
-                return new Download(this, archive.get(readyTimeout.toNanos(), TimeUnit.NANOSECONDS));
+                return new Download(this, archive.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
             } catch (TimeoutException notYet) {
                 leave();
                 throw new NotReadyException("this node is still copying its database");
@@ -157,7 +192,25 @@ public final class DatabaseSnapshots implements SnapshotStore {
         }
 
         private void discard() {
-            var unused = archive.whenComplete((written, failure) -> StateDirectory.discard(directory));
+            var unused = archive.whenComplete((written, failure) -> delete());
+        }
+
+        private void delete() {
+            StateDirectory.discard(directory);
+            space.close();
+        }
+
+        /** Deletes this copy at once, and throws, if the log and the database need its space. */
+        void requireHeadroom() throws IOException {
+            try {
+                space.requireHeadroom();
+            } catch (IOException noSpace) {
+                synchronized (exports) {
+                    exports.remove(last, this);
+                }
+                discard();
+                throw noSpace;
+            }
         }
     }
 
@@ -188,6 +241,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
                 return -1;
             }
             if (position != nextPosition || !block.hasRemaining()) {
+                export.requireHeadroom();
                 block = archive.read(position);
             }
             int count = Math.min(block.remaining(), into.remaining());

@@ -50,6 +50,11 @@ final class IncomingDatabase implements SnapshotStore.Incoming {
         receivedBytes += count;
     }
 
+    @Override
+    public boolean buildsDatabase() {
+        return unpacking == null ? !first.hasRemaining() : unpacking.files.hasStream();
+    }
+
     private void begin() throws IOException {
         if (Archive.isArchive(first.array())) {
             Path directory = state.temporary();

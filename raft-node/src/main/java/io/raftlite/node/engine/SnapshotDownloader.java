@@ -5,6 +5,7 @@ import io.raftlite.Ready;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.http.SnapshotPuller;
 import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.SnapshotFetcher;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
     private final String name;
     private final Supplier<SnapshotPuller> puller;
     private final SnapshotStore store;
+    private final DiskBudget disk;
     private final Function<NodeId, Optional<URI>> addresses;
     private final Consumer<Consumer<Replica>> loop;
     private final AtomicReference<@Nullable Pull> pull = new AtomicReference<>();
@@ -37,11 +39,13 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             String name,
             Supplier<SnapshotPuller> puller,
             SnapshotStore store,
+            DiskBudget disk,
             Function<NodeId, Optional<URI>> addresses,
             Consumer<Consumer<Replica>> loop) {
         this.name = name;
         this.puller = puller;
         this.store = store;
+        this.disk = disk;
         this.addresses = addresses;
         this.loop = loop;
     }
@@ -56,7 +60,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
         SnapshotMeta snapshot = fetch.snapshot();
         SnapshotStore.Incoming incoming;
         try {
-            incoming = store.incoming(snapshot);
+            incoming = new ReservedDownload(store.incoming(snapshot), disk);
         } catch (IOException full) {
             failed(fetch, String.valueOf(full.getMessage()));
             return;

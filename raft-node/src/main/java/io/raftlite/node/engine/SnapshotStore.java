@@ -12,6 +12,11 @@ import java.util.Optional;
 public interface SnapshotStore extends SnapshotSource {
     /** A snapshot that is being received. */
     interface Incoming extends SnapshotSink {
+        /** Returns whether the bytes so far show that a database is built from them, which takes their space once more. */
+        default boolean buildsDatabase() {
+            return false;
+        }
+
         /** Verifies the received snapshot, and makes it durable. */
         void finish() throws IOException;
 

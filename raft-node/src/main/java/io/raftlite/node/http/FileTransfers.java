@@ -4,6 +4,8 @@ import io.raftlite.RaftException;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import io.undertow.server.HttpServerExchange;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -97,8 +99,10 @@ public final class FileTransfers {
             HttpServerExchange exchange, AtomicLong received, Function<Path, CompletableFuture<ApiResponse>> handler) {
         try (Spool spool = new Spool(DataDirectory.createUpload(spoolDirectory))) {
             exchange.startBlocking();
-            try (OutputStream out = Files.newOutputStream(spool.file)) {
-                UploadCopier.copy(exchange.getInputStream(), out, received::addAndGet);
+            try (DiskReservation space = context.diskBudget().open(DiskBudget.Work.RESTORE, spool.file);
+                    OutputStream out = Files.newOutputStream(spool.file)) {
+                space.require(exchange.getRequestContentLength());
+                UploadCopier.copy(exchange.getInputStream(), out, space, received::addAndGet);
             }
             PREPARING.incrementAndGet();
             try {
@@ -127,8 +131,9 @@ public final class FileTransfers {
         if (failure instanceof RaftException) {
             return Problem.response(failure, context);
         }
-        return failure instanceof IOException ofFile && DataDirectory.isFull(ofFile)
-                ? Problem.DISK_FULL.response("the disk of this node is full; nothing was done", context)
+        return DiskBudget.isFullDisk(failure)
+                ? Problem.DISK_FULL.response(
+                        "the disk of this node is full; nothing was done: " + failure.getMessage(), context)
                 : Problem.INTERNAL.response("the body could not be stored, nothing was done: " + failure, context);
     }
 
@@ -178,8 +183,10 @@ public final class FileTransfers {
             return;
         }
         try (Spool spool = new Spool(DataDirectory.createUpload(spoolDirectory))) {
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(spool.file), STREAM_BUFFER_BYTES)) {
-                stream.writeTo(out);
+            try (DiskReservation space = context.diskBudget().open(DiskBudget.Work.BACKUP, spool.file);
+                    OutputStream out =
+                            new BufferedOutputStream(Files.newOutputStream(spool.file), STREAM_BUFFER_BYTES)) {
+                space.write(stream::writeTo, out);
             }
             body.sizeBytes = Files.size(spool.file);
             Files.copy(spool.file, body);

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.node.storage.DiskBudget;
 import java.util.Optional;
 
 /** What responses need to know about the node and its cluster. The defaults are for routes that belong to no group. */
@@ -17,6 +18,11 @@ public interface ResponseContext {
 
     /** Returns the log of refused requests. */
     AccessDeniedLog refusals();
+
+    /** Returns the budget for the files of bodies. */
+    default DiskBudget diskBudget() {
+        return DiskBudget.UNLIMITED;
+    }
 
     /** Counts an error response in the metrics. */
     default void count(Problem problem) {}

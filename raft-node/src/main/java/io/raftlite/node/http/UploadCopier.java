@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.node.storage.DiskReservation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,12 +24,18 @@ final class UploadCopier {
     /**
      * Copies the whole {@code body}.
      *
+     * @param space grows with the body, whose length may be unknown
      * @param copied receives the number of bytes after each step
      * @throws BrokenOffException if the body cannot be read; any other {@link IOException} comes from {@code file}
      */
-    static void copy(InputStream body, OutputStream file, LongConsumer copied) throws IOException {
+    static void copy(InputStream body, OutputStream file, DiskReservation space, LongConsumer copied)
+            throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
+        long totalBytes = 0;
         for (int count = read(body, buffer); count >= 0; count = read(body, buffer)) {
+            totalBytes += count;
+            space.require(totalBytes);
+            space.requireHeadroom();
             file.write(buffer, 0, count);
             copied.accept(count);
         }

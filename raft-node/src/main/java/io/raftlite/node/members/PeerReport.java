@@ -44,12 +44,21 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
         return ownMajor < major || (ownMajor == major && Integer.parseInt(release.group(2)) < minor);
     }
 
-    /** Returns the free space on its disk, with what its trash would free; 0 if unknown. */
-    public long freeDiskBytes() {
+    /**
+     * Returns the disk space that it can give to new work; {@link Long#MAX_VALUE} if unknown. Releases before 1.3 report only
+     * their free space.
+     *
+     * @param mayUseHeadroom whether the work is so small that all free space counts
+     */
+    public long availableDiskBytes(boolean mayUseHeadroom) {
         PeerReport disk =
                 new PeerReport(member, json.get("disk") instanceof JsonObject own ? own : new JsonObject(), askedNanos);
         long freeBytes = disk.number("freeBytes", 0);
-        return freeBytes == 0 ? 0 : freeBytes + disk.number("trashBytes", 0);
+        long availableBytes = disk.number("availableBytes", -1);
+        if (availableBytes < 0 && freeBytes == 0) {
+            return Long.MAX_VALUE;
+        }
+        return availableBytes < 0 || mayUseHeadroom ? freeBytes + disk.number("trashBytes", 0) : availableBytes;
     }
 
     /** Returns whether it lists members, and this one is not among them. */

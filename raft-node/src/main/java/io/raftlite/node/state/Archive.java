@@ -1,5 +1,6 @@
 package io.raftlite.node.state;
 
+import io.raftlite.node.storage.DiskReservation;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -123,8 +124,10 @@ public final class Archive {
                 ((position - at.getKey()) % (BLOCK_BYTES + Integer.BYTES)));
     }
 
-    void writeTo(OutputStream out) throws IOException {
+    /** Writes all bytes, unless the disk needs the {@code space} of the files back meanwhile. */
+    void writeTo(OutputStream out, DiskReservation space) throws IOException {
         for (long position = 0; position < sizeBytes; ) {
+            space.requireHeadroom();
             ByteBuffer block = read(position);
             out.write(block.array(), block.arrayOffset() + block.position(), block.remaining());
             position += block.remaining();

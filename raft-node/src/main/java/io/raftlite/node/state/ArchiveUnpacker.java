@@ -40,6 +40,7 @@ public final class ArchiveUnpacker implements Closeable {
     private boolean hasList;
     private @Nullable FileChannel file;
     private long leftBytes;
+    private boolean hasStream;
 
     /** Creates an unpacker, which expects the bytes after the archive's magic. */
     public ArchiveUnpacker(Path directory) {
@@ -108,6 +109,7 @@ public final class ArchiveUnpacker implements Closeable {
                     directories.add(above);
                 }
                 entries.add(entry);
+                hasStream |= entry.file().equals(directory.resolve(StateDirectory.STREAM));
             }
             if (!Collections.disjoint(files, directories)) {
                 throw new IOException("a file has the name of a directory");
@@ -131,6 +133,11 @@ public final class ArchiveUnpacker implements Closeable {
                 next.file(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
         leftBytes = next.sizeBytes();
         return true;
+    }
+
+    /** Returns whether the list of files has arrived, and shows that the state is a stream, from which a database is built. */
+    public boolean hasStream() {
+        return hasStream;
     }
 
     /** Checks that every file is complete, and makes their names durable. */

@@ -4,6 +4,9 @@ import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.node.calls.SerialExecutor;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
+import io.raftlite.node.storage.FileTree;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Snapshot;
@@ -188,31 +191,40 @@ public final class NodeDatabase {
         return result;
     }
 
+    /** Returns the size of the files of the database; reads the disk. */
+    public long sizeBytes() {
+        return FileTree.bytes(directory.current());
+    }
+
     /** Writes the content of a backup, with everything that is applied now; blocks. */
-    public void backUpTo(OutputStream out) throws IOException {
+    public void backUpTo(OutputStream out, DiskBudget disk) throws IOException {
         Path copy = directory.temporary();
-        try {
-            if (copyTo(copy, () -> {})) {
-                new Archive(copy).writeTo(out);
+        try (DiskReservation space = disk.open(DiskBudget.Work.BACKUP, copy)) {
+            if (copyTo(copy, space, () -> {})) {
+                new Archive(copy).writeTo(out, space);
                 return;
             }
             // Uses a file, because a read that waits for a slow client would keep a restore from closing the database.
-            streamTo(copy, machine::snapshot);
+            streamTo(copy, space, machine::snapshot);
             Files.copy(copy.resolve(StateDirectory.STREAM), out);
         } finally {
             StateDirectory.discard(copy);
         }
     }
 
-    /** Writes the state that a peer needs with the snapshot of an index into an empty directory; blocks. */
-    public void exportTo(Path copy, long snapshot) throws IOException {
+    /**
+     * Writes the state that a peer needs with the snapshot of an index into a directory; blocks.
+     *
+     * @param space the reservation for that directory, to which the database is added
+     */
+    public void exportTo(Path copy, long snapshot, DiskReservation space) throws IOException {
         Runnable requireCovered = () -> {
             if (!state.covers(snapshot)) {
                 throw new IllegalStateException("a later snapshot has replaced that of index " + snapshot);
             }
         };
-        if (!copyTo(copy, requireCovered)) {
-            streamTo(copy, () -> {
+        if (!copyTo(copy, space, requireCovered)) {
+            streamTo(copy, space, () -> {
                 requireCovered.run();
                 return state.stream(snapshot);
             });
@@ -224,7 +236,7 @@ public final class NodeDatabase {
         })));
     }
 
-    private boolean copyTo(Path copy, Runnable check) throws IOException {
+    private boolean copyTo(Path copy, DiskReservation space, Runnable check) throws IOException {
         Path files = Files.createDirectory(copy.resolve(StateDirectory.DATABASE));
         return await(read(() -> {
             state.commitIndex();
@@ -232,6 +244,7 @@ public final class NodeDatabase {
             state.hold();
             return () -> {
                 try {
+                    space.requireMore(machine.copyBytes(sizeBytes()));
                     return machine.copyTo(files);
                 } finally {
                     applier.execute(state::release);
@@ -240,14 +253,14 @@ public final class NodeDatabase {
         }));
     }
 
-    private void streamTo(Path copy, Supplier<Snapshot> capture) throws IOException {
+    private void streamTo(Path copy, DiskReservation space, Supplier<Snapshot> capture) throws IOException {
         await(read(() -> {
             state.commitIndex();
             Snapshot content = capture.get();
             return () -> {
                 try (OutputStream out = new BufferedOutputStream(
                         Files.newOutputStream(copy.resolve(StateDirectory.STREAM)), Archive.BLOCK_BYTES)) {
-                    content.writeTo(out);
+                    space.write(content, out);
                     return true;
                 } finally {
                     content.release();
@@ -262,6 +275,9 @@ public final class NodeDatabase {
             return ApplierWait.await(result, () -> isClosing)
                     .orElseThrow(() -> new InterruptedIOException("the node is stopping"));
         } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof IOException refused && DataDirectory.isFull(refused)) {
+                throw refused;
+            }
             throw new IOException("cannot copy the database: " + failed.getCause(), failed.getCause());
         }
     }

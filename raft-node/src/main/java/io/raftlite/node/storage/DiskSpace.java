@@ -74,7 +74,7 @@ final class DiskSpace {
     }
 
     /** Returns whether a failure means that there is no space. */
-    static boolean indicatesFull(IOException failure) {
+    static boolean indicatesFull(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         String lower = message.toLowerCase(Locale.ROOT);
         return message.contains(FullDeviceMessage.TEXT)

@@ -28,9 +28,4 @@ public record DiskUsage(Path directory, long logBytes, long snapshotBytes, long 
         }
         return new DiskUsage(directory.toAbsolutePath(), log, snapshots, trashBytes, DiskSpace.bytes(directory));
     }
-
-    /** Returns the free space, with what the trash would free; 0 if unknown. */
-    public long availableBytes() {
-        return freeBytes == 0 ? 0 : freeBytes + trashBytes;
-    }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,14 +26,16 @@ public final class FileTree {
         }
     }
 
-    /** Returns the size of the files in a tree; 0 if it cannot be listed. */
-    static long bytes(Path directory) {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            return tree.filter(file -> !Files.isDirectory(file))
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        } catch (IOException | UncheckedIOException unlisted) {
-            return 0;
+    /** Returns the size of a file, or of the files in a tree. A file that is deleted meanwhile counts as empty. */
+    public static long bytes(Path tree) {
+        File[] files = tree.toFile().listFiles();
+        if (files == null) {
+            return tree.toFile().length();
         }
+        long bytes = 0;
+        for (File file : files) {
+            bytes += Files.isSymbolicLink(file.toPath()) ? 0 : bytes(file.toPath());
+        }
+        return bytes;
     }
 }

@@ -96,7 +96,7 @@ public final class GroupsDirectory implements AutoCloseable {
         this.shared = shared;
         Path groups = data.resolve(GROUPS);
         this.trash =
-                new Trash(name, groups, new FileDisk(groups, shared.diskFailure()::complete), Trash.Machine.of(groups));
+                new Trash(name, groups, new FileDisk(groups, shared.diskFailure()::complete), DiskMachine.of(groups));
         // The groups that are about to be opened may need its space.
         trash.check();
         this.checkpointer = Executors.newSingleThreadScheduledExecutor(WriteAheadLog.daemons("raft-settle-" + name));

@@ -1,6 +1,5 @@
 package io.raftlite.node.storage;
 
-import io.raftlite.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -37,21 +35,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class Trash implements FileDisk.Reclaimer {
-    /**
-     * What the trash reads from its machine.
-     *
-     * @param freeBytes the free space of the disk
-     * @param totalBytes the size of the disk; 0 if that and the free space are unknown
-     */
-    record Machine(LongSupplier currentTimeMillis, Clock clock, LongSupplier freeBytes, LongSupplier totalBytes) {
-        static Machine of(Path directory) {
-            return new Machine(
-                    System::currentTimeMillis, System::nanoTime, () -> DiskSpace.bytes(directory), () -> directory
-                            .toFile()
-                            .getTotalSpace());
-        }
-    }
-
     private record Name(String file, String group, Instant time) {
         static Name of(String group, Instant time) {
             return new Name(PREFIX + group + "." + TIME.format(time), group, time);
@@ -94,7 +77,7 @@ public final class Trash implements FileDisk.Reclaimer {
     private final String node;
     private final Path directory;
     private final Disk disk;
-    private final Machine machine;
+    private final DiskMachine machine;
 
     /** By file name, the oldest first. */
     private final Map<String, Copy> copies = new LinkedHashMap<>();
@@ -105,12 +88,12 @@ public final class Trash implements FileDisk.Reclaimer {
     private volatile boolean wasFull;
 
     /** @param disk the directory of all groups, which need not exist yet */
-    Trash(String node, Path directory, Disk disk, Machine machine) {
+    Trash(String node, Path directory, Disk disk, DiskMachine machine) {
         this.node = node;
         this.directory = directory;
         this.disk = disk;
         this.machine = machine;
-        this.nextScanNanos = machine.clock.nanoTime();
+        this.nextScanNanos = machine.clock().nanoTime();
     }
 
     /** Returns the size of all copies, without blocking. */
@@ -125,7 +108,8 @@ public final class Trash implements FileDisk.Reclaimer {
 
     /** Renames the directory of a closed group. The caller fsyncs the directory of all groups. */
     synchronized void add(String group, Path from) throws IOException {
-        Name name = Name.of(group, Instant.ofEpochMilli(machine.currentTimeMillis.getAsLong()));
+        Name name =
+                Name.of(group, Instant.ofEpochMilli(machine.currentTimeMillis().getAsLong()));
         while (Files.exists(directory.resolve(name.file)) || copies.containsKey(name.file)) {
             name = Name.of(group, name.time.plusMillis(1));
         }
@@ -136,7 +120,7 @@ public final class Trash implements FileDisk.Reclaimer {
 
     private synchronized void track(Name name, Duration left) {
         long size = FileTree.bytes(directory.resolve(name.file));
-        copies.put(name.file, new Copy(name, size, machine.clock.nanoTime() + left.toNanos()));
+        copies.put(name.file, new Copy(name, size, machine.clock().nanoTime() + left.toNanos()));
         bytes += size;
         needsCheck = true;
     }
@@ -148,7 +132,7 @@ public final class Trash implements FileDisk.Reclaimer {
 
     /** Removes the copies that are due; blocks. Call it every second: a snapshot or a database can fill a disk quickly. */
     public synchronized void check() {
-        long now = machine.clock.nanoTime();
+        long now = machine.clock().nanoTime();
         if (now - nextScanNanos >= 0) {
             try {
                 scan();
@@ -181,13 +165,13 @@ public final class Trash implements FileDisk.Reclaimer {
         Map<String, Copy> gone = new LinkedHashMap<>(copies);
         gone.keySet().removeAll(new HashSet<>(files));
         gone.values().forEach(this::forget);
-        Instant now = Instant.ofEpochMilli(machine.currentTimeMillis.getAsLong());
+        Instant now = Instant.ofEpochMilli(machine.currentTimeMillis().getAsLong());
         files.stream()
                 .filter(file -> !copies.containsKey(file))
                 .flatMap(file -> Name.parse(file).stream())
                 .sorted(Comparator.comparing(Name::time))
                 .forEachOrdered(name -> track(name, left(Duration.between(name.time, now))));
-        nextScanNanos = machine.clock.nanoTime() + SCAN_INTERVAL.toNanos();
+        nextScanNanos = machine.clock().nanoTime() + SCAN_INTERVAL.toNanos();
         needsCheck = !copies.isEmpty();
         wasFull &= needsCheck;
     }
@@ -198,12 +182,14 @@ public final class Trash implements FileDisk.Reclaimer {
     }
 
     private boolean isShort() {
-        return machine.totalBytes.getAsLong() > 0 && machine.freeBytes.getAsLong() < headroomBytes();
+        return machine.totalBytes().getAsLong() > 0 && machine.freeBytes().getAsLong() < headroomBytes();
     }
 
     /** Returns the free space that the trash leaves: a tenth of the disk, but no more than it writes in seconds. */
     private long headroomBytes() {
-        return Math.max(MIN_HEADROOM_BYTES, Math.min(MAX_HEADROOM_BYTES, machine.totalBytes.getAsLong() / 10));
+        return Math.max(
+                MIN_HEADROOM_BYTES,
+                Math.min(MAX_HEADROOM_BYTES, machine.totalBytes().getAsLong() / 10));
     }
 
     @Override
@@ -224,6 +210,16 @@ public final class Trash implements FileDisk.Reclaimer {
             }
         }
         return hasRemoved;
+    }
+
+    /** Removes the oldest copies until the disk has {@code neededBytes} free, or none is left. */
+    synchronized void free(long neededBytes) {
+        for (Copy copy : List.copyOf(copies.values())) {
+            if (machine.freeBytes().getAsLong() >= neededBytes) {
+                return;
+            }
+            tryRemove(copy, "its space is reserved");
+        }
     }
 
     /** Durably removes all copies of a group now, and returns their number. */

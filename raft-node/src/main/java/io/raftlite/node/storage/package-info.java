@@ -7,6 +7,7 @@
  *   {@link LogRecovery}       reads the segments ({@link WalFormat}) at a start, and cuts a torn tail
  *   {@link SnapshotFiles}     saves, sends and receives snapshots ({@link SnapshotFormat})
  *   {@link GroupsDirectory}   a directory for each group, and the {@link SharedLog} with one fsync for all
+ *   {@link DiskBudget}        divides the free space between copies, downloads, backups and restores
  *   {@link OfflineData}       inspects a stopped node; {@link RecoveryPlan} recovers from a lost quorum
  *   {@link Disk}              all file operations of the log, so that tests can inject faults
  * </pre>

@@ -52,6 +52,7 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
         Backup.Header header = Backup.header(file);
         try (InputStream content = Backup.content(file)) {
             if (size.bytes() <= capacity.limitBytes() - capacity.heldBytes() && !capacity.isFull()) {
+                machine.backups().requireSpaceForCommands(Files.size(file));
                 machine.backups().continueAbove(header);
                 return of(content, onlyIfEmpty ? Load::endIfEmpty : Load::endBesideLeases, loads);
             }

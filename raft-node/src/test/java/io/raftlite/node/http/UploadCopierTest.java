@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Receiving a body into a file. */
 class UploadCopierTest {
+    private final DiskReservation space = DiskBudget.UNLIMITED.open(DiskBudget.Work.RESTORE, () -> 0);
     private static final byte[] BODY = new byte[200_000];
 
     @Test
@@ -28,7 +31,7 @@ class UploadCopierTest {
 
         AtomicLong copied = new AtomicLong();
 
-        UploadCopier.copy(new ByteArrayInputStream(BODY), file, copied::addAndGet);
+        UploadCopier.copy(new ByteArrayInputStream(BODY), file, space, copied::addAndGet);
 
         assertThat(file.toByteArray()).isEqualTo(BODY);
     }
@@ -39,7 +42,7 @@ class UploadCopierTest {
         gone.close();
         InputStream body = new SequenceInputStream(new ByteArrayInputStream(BODY), gone);
 
-        assertThatThrownBy(() -> UploadCopier.copy(body, new ByteArrayOutputStream(), copied -> {}))
+        assertThatThrownBy(() -> UploadCopier.copy(body, new ByteArrayOutputStream(), space, copied -> {}))
                 .isInstanceOf(UploadCopier.BrokenOffException.class)
                 .hasMessageContaining("Stream closed");
     }
@@ -48,7 +51,7 @@ class UploadCopierTest {
     @EnabledOnOs(OS.LINUX)
     void a_full_disk_is_distinguished_from_a_truncated_body() throws Exception {
         try (OutputStream full = Files.newOutputStream(Path.of("/dev/full"))) {
-            assertThatThrownBy(() -> UploadCopier.copy(new ByteArrayInputStream(BODY), full, copied -> {}))
+            assertThatThrownBy(() -> UploadCopier.copy(new ByteArrayInputStream(BODY), full, space, copied -> {}))
                     .isNotInstanceOf(UploadCopier.BrokenOffException.class)
                     .asInstanceOf(InstanceOfAssertFactories.type(IOException.class))
                     .matches(DataDirectory::isFull);

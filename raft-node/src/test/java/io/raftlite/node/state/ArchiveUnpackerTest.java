@@ -3,6 +3,7 @@ package io.raftlite.node.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.node.storage.DiskBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class ArchiveUnpackerTest {
         }
         archive = new Archive(from);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        archive.writeTo(out);
+        archive.writeTo(out, DiskBudget.UNLIMITED.open(DiskBudget.Work.BACKUP, () -> 0));
         bytes = out.toByteArray();
     }
 

@@ -36,7 +36,7 @@ class TrashTest {
 
     @BeforeEach
     void start() {
-        Trash.Machine machine = new Trash.Machine(
+        DiskMachine machine = new DiskMachine(
                 () -> time.toEpochMilli(),
                 () -> nanos,
                 () -> 1_000 * MIB - usedByOthersBytes - trash.bytes(),

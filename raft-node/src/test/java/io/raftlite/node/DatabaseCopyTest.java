@@ -1,0 +1,46 @@
+package io.raftlite.node;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.node.store.OneNode;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DatabaseCopyTest {
+    @TempDir
+    Path directory;
+
+    private volatile long copyBytes = 1L << 50;
+
+    @Test
+    void a_copy_is_made_only_if_the_disk_has_the_space_that_the_machine_names() throws Exception {
+        DurableSum machine = new DurableSum(true) {
+            @Override
+            public long copyBytes(long fileBytes) {
+                return copyBytes;
+            }
+        };
+        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
+        NodeConfig config = NodeConfig.builder("sums", "A", members)
+                .data(directory.resolve("data"))
+                .build();
+        try (RaftNode node = RaftNode.start(config, machine)) {
+            node.submit(Sum.number(1)).get(1, MINUTES);
+
+            assertThatThrownBy(() -> node.backup(directory.resolve("backup")))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("MiB for a backup");
+            assertThat(machine.copies).hasValue(0);
+
+            copyBytes = 0;
+            node.backup(directory.resolve("backup"));
+            assertThat(machine.copies).hasValue(1);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.raftlite.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.node.storage.DiskBudget.Shortage;
+import io.raftlite.node.storage.DiskBudget.Work;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The disk has 1,000 MiB, of which 400 are free, and 100 of those are the headroom. */
+class DiskBudgetTest {
+    private static final long MIB = 1 << 20;
+
+    @TempDir
+    Path directory;
+
+    private long freeBytes = 400 * MIB;
+    private long totalBytes = 1_000 * MIB;
+    private long nanos;
+    private Trash trash;
+    private DiskBudget budget;
+
+    @BeforeEach
+    void start() {
+        DiskMachine machine = new DiskMachine(() -> 0, () -> nanos, () -> freeBytes - trash.bytes(), () -> totalBytes);
+        trash = new Trash("A", directory, new FileDisk(directory), machine);
+        budget = new DiskBudget(directory, 768 * MIB, Optional.of(trash), machine);
+    }
+
+    private DiskReservation reserve(Work work, long bytes) throws IOException {
+        DiskReservation space = budget.open(work, () -> 0);
+        space.require(bytes);
+        return space;
+    }
+
+    private void assertRefused(Work work, long bytes, long missingMebibytes) {
+        assertThatThrownBy(() -> reserve(work, bytes))
+                .matches(DiskBudget::isFullDisk)
+                .hasMessageContaining("lacks " + missingMebibytes + " MiB");
+    }
+
+    private List<Shortage> shortages() {
+        return budget.report().orElseThrow().shortages();
+    }
+
+    @Test
+    void all_work_together_leaves_the_headroom() throws IOException {
+        DiskReservation copy = reserve(Work.COPY, 200 * MIB);
+
+        assertRefused(Work.BACKUP, 150 * MIB, 50);
+        reserve(Work.DOWNLOAD, 100 * MIB).close();
+        copy.close();
+        reserve(Work.BACKUP, 300 * MIB);
+
+        assertThat(shortages()).isEmpty();
+    }
+
+    @Test
+    void bytes_that_are_written_do_not_count_twice() throws IOException {
+        AtomicLong written = new AtomicLong();
+        budget.open(Work.COPY, written::get).require(200 * MIB);
+
+        written.set(150 * MIB);
+        freeBytes -= 150 * MIB;
+
+        assertThat(budget.report()).contains(new DiskBudget.Report(100 * MIB, 50 * MIB, 100 * MIB, List.of()));
+    }
+
+    @Test
+    void a_shortage_follows_the_free_space_and_is_not_hidden_by_smaller_work() throws IOException {
+        assertRefused(Work.COPY, 500 * MIB, 200);
+        reserve(Work.COPY, 10 * MIB).close();
+
+        freeBytes += 150 * MIB;
+        assertThat(shortages()).containsExactly(new Shortage(Work.COPY, 50 * MIB));
+        freeBytes += 50 * MIB;
+        assertThat(shortages()).isEmpty();
+    }
+
+    @Test
+    void a_shortage_is_forgotten_if_nobody_tries_again() {
+        assertRefused(Work.RESTORE, 500 * MIB, 200);
+
+        nanos += DiskBudget.REPORTED_FOR.toNanos() + 1;
+
+        assertThat(shortages()).isEmpty();
+    }
+
+    @Test
+    void small_work_may_use_the_headroom() throws IOException {
+        freeBytes = 3 * MIB;
+
+        try (DiskReservation small = reserve(Work.DOWNLOAD, MIB)) {
+            small.requireHeadroom();
+        }
+
+        assertRefused(Work.DOWNLOAD, 2 * MIB, 99);
+        assertThat(budget.isExhausted()).isTrue();
+    }
+
+    @Test
+    void running_work_gives_way_when_the_log_has_used_half_of_the_headroom() throws IOException {
+        DiskReservation copy = reserve(Work.COPY, 300 * MIB);
+
+        freeBytes = 50 * MIB;
+        copy.requireHeadroom();
+        freeBytes--;
+
+        assertThatThrownBy(copy::requireHeadroom).matches(DiskBudget::isFullDisk);
+    }
+
+    @Test
+    void a_stream_stops_writing_at_the_headroom_and_says_how_much_all_of_it_lacks() {
+        freeBytes = 103 * MIB;
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        DiskReservation space = budget.open(Work.BACKUP, () -> 0);
+
+        assertThatThrownBy(() -> space.write(
+                        out -> {
+                            for (int i = 0; i < 10; i++) {
+                                out.write(new byte[1 << 20]);
+                            }
+                        },
+                        file))
+                .hasMessageContaining("lacks 7 MiB");
+        assertThat(file.size()).isEqualTo(3 * MIB);
+    }
+
+    @Test
+    void the_trash_gives_up_only_the_space_that_is_reserved() throws IOException {
+        for (String group : List.of("older", "newer")) {
+            Path data = Files.createDirectory(directory.resolve(group));
+            try (RandomAccessFile sparse =
+                    new RandomAccessFile(data.resolve("database").toFile(), "rw")) {
+                sparse.setLength(100 * MIB);
+            }
+            trash.add(group, data);
+        }
+
+        assertRefused(Work.COPY, 301 * MIB, 1);
+        assertThat(trash.bytes()).isEqualTo(200 * MIB);
+        reserve(Work.COPY, 150 * MIB);
+        assertThat(trash.bytes()).isEqualTo(100 * MIB);
+    }
+
+    @Test
+    void an_announced_size_cannot_overflow_the_budget() {
+        assertThatThrownBy(() -> reserve(Work.RESTORE, Long.MAX_VALUE)).matches(DiskBudget::isFullDisk);
+    }
+
+    @Test
+    void a_disk_that_does_not_report_its_size_refuses_nothing() throws IOException {
+        totalBytes = 0;
+        freeBytes = 0;
+
+        reserve(Work.COPY, 5_000 * MIB).requireHeadroom();
+
+        assertThat(budget.report()).isEmpty();
+        assertThat(budget.isExhausted()).isFalse();
+    }
+}
