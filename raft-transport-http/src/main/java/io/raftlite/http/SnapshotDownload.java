@@ -5,6 +5,7 @@ import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.WireHeaders;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One download of a {@link SnapshotPuller}, with as many requests as it takes. */
-final class SnapshotDownload implements Runnable {
+final class SnapshotDownload {
     /** The maximum number of requests in a row that bring no byte. */
     static final int MAX_FAILED_ATTEMPTS = 6;
     /** How often the snapshot may change at the source, which restarts the download. */
@@ -26,6 +27,7 @@ final class SnapshotDownload implements Runnable {
 
     private static final Logger logger = LoggerFactory.getLogger(SnapshotPuller.class);
     private static final long FIRST_PAUSE_NANOS = 100_000_000;
+    private static final long MAX_POLL_PAUSE_NANOS = 1_000_000_000;
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** Ends a download for good; its message says why. */
@@ -47,6 +49,9 @@ final class SnapshotDownload implements Runnable {
     private long totalBytes = -1;
     private long arrivedBytes;
     private int restarts;
+    private boolean hasBegun;
+    private int failedAttempts;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
 
     /** Whether the peer has said in the last attempt that it is still copying its state. */
     private boolean isPreparing;
@@ -75,56 +80,83 @@ final class SnapshotDownload implements Runnable {
         }
     }
 
-    private boolean isCanceled() {
+    boolean isCanceled() {
         return canceled.getCount() == 0;
     }
 
-    @Override
-    public void run() {
+    /**
+     * Makes requests until the download ends, or must pause before its first byte. It needs no thread for such a pause, in which the
+     * peer may be copying a database for minutes.
+     *
+     * @return the pause after which this must be called again; empty if the listener has got the result
+     */
+    OptionalLong run() {
+        try {
+            if (!hasBegun) {
+                hasBegun = true;
+                continueFormer();
+            }
+            OptionalLong pause = pull();
+            if (pause.isPresent()) {
+                return pause;
+            }
+        } catch (GiveUpException e) {
+            listener.failed("cannot pull the snapshot of " + target.last() + " from " + target.from() + " at "
+                    + target.address() + ": " + (isCanceled() ? "canceled" : e.getMessage()));
+            return OptionalLong.empty();
+        } catch (InterruptedException e) {
+            listener.failed("interrupted");
+            Thread.currentThread().interrupt();
+            return OptionalLong.empty();
+        }
+        listener.done();
+        return OptionalLong.empty();
+    }
+
+    /** Ends a download that does not run, and reports that to its listener. */
+    void abort() {
+        cancel();
+        var unused = run();
+    }
+
+    private void continueFormer() throws GiveUpException {
         SnapshotDownload former = before;
         before = null;
         if (former != null && former.sink == sink && former.target.last().equals(target.last())) {
             etag = former.etag;
             totalBytes = former.totalBytes;
         }
-        try {
-            pull();
-        } catch (GiveUpException e) {
-            listener.failed("cannot pull the snapshot of " + target.last() + " from " + target.from() + " at "
-                    + target.address() + ": " + (isCanceled() ? "canceled" : e.getMessage()));
-            return;
-        } catch (InterruptedException e) {
-            listener.failed("interrupted");
-            Thread.currentThread().interrupt();
-            return;
-        }
-        listener.done();
-    }
-
-    private void pull() throws GiveUpException, InterruptedException {
         if (etag == null && sink.receivedBytes() > 0) {
             restartSink();
         }
-        int failedAttempts = 0;
-        long pauseNanos = FIRST_PAUSE_NANOS;
+    }
+
+    private OptionalLong pull() throws GiveUpException, InterruptedException {
         while (!isCanceled()) {
             long arrivedBefore = arrivedBytes;
+            boolean wasPreparing = isPreparing;
             String reason = attempt();
             if (sink.receivedBytes() == totalBytes) {
-                return;
+                return OptionalLong.empty();
+            }
+            if (arrivedBytes > arrivedBefore || isPreparing != wasPreparing) {
+                pauseNanos = FIRST_PAUSE_NANOS;
             }
             if (arrivedBytes > arrivedBefore || isPreparing) {
                 failedAttempts = 0;
-                pauseNanos = FIRST_PAUSE_NANOS;
+                pauseNanos = Math.min(pauseNanos, MAX_POLL_PAUSE_NANOS);
             } else if (++failedAttempts == MAX_FAILED_ATTEMPTS) {
                 throw new GiveUpException(reason + "; " + failedAttempts + " attempts in a row brought no byte");
             }
             logger.debug(
                     "pull interrupted last={} received={} reason=\"{}\"", target.last(), sink.receivedBytes(), reason);
             long jittered = pauseNanos / 2 + ThreadLocalRandom.current().nextLong(pauseNanos / 2);
-            if (!canceled.await(jittered, TimeUnit.NANOSECONDS)) {
-                pauseNanos *= 2;
+            pauseNanos *= 2;
+            // A download that has bytes keeps its thread: behind the others, its peer would delete the copy.
+            if ((isPreparing || sink.receivedBytes() == 0) && !isCanceled()) {
+                return OptionalLong.of(jittered);
             }
+            var unused = canceled.await(jittered, TimeUnit.NANOSECONDS);
         }
         throw new GiveUpException("canceled");
     }

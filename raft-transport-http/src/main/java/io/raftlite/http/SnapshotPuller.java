@@ -5,8 +5,9 @@ import io.raftlite.NodeId;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import okhttp3.OkHttpClient;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads snapshots from peers, one at a time, in bounded memory. The groups of a port download two at a time;
- * the others wait.
+ * the others wait. A download that pauses before its first byte, because the peer is not ready, does not count.
  *
  * <p>An interrupted download continues after a pause where it stopped, as long as the peer still has the same bytes;
  * otherwise it starts again. It fails if several attempts in a row bring nothing, if the peer refuses, or if the sink
@@ -52,8 +53,8 @@ public final class SnapshotPuller implements AutoCloseable {
     private final boolean ownsNetwork;
 
     // Guarded by this object.
-    /** The downloads that have not begun; all but the last are canceled. */
-    private final Queue<SnapshotDownload> waiting = new ArrayDeque<>();
+    /** The downloads that have not begun, or pause; all but the last are canceled. */
+    private final Deque<SnapshotDownload> waiting = new ArrayDeque<>();
 
     private boolean isScheduled;
     private @Nullable Thread running;
@@ -99,15 +100,13 @@ public final class SnapshotPuller implements AutoCloseable {
             if (before != null) {
                 before.cancel();
             }
-            if (isClosed || !schedule()) {
-                pull.cancel();
-            } else {
+            if (!isClosed && schedule()) {
                 latest = pull;
                 waiting.add(pull);
                 return;
             }
         }
-        pull.run();
+        pull.abort();
     }
 
     /** Returns whether a thread will run the waiting downloads; none does once the transport is closed. */
@@ -126,11 +125,33 @@ public final class SnapshotPuller implements AutoCloseable {
     private void runWaiting() {
         for (SnapshotDownload next = next(); next != null; next = next()) {
             try {
-                next.run();
+                OptionalLong pauseNanos = next.run();
+                if (pauseNanos.isPresent() && pause(next, pauseNanos.getAsLong())) {
+                    return;
+                }
             } catch (RuntimeException | Error failure) {
                 // Reported like the end of a thread, but the later downloads still run.
                 Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
             }
+        }
+    }
+
+    /** Puts a download back, and returns whether this thread is free. A canceled one only has to report that, so it does not pause. */
+    private synchronized boolean pause(SnapshotDownload download, long nanos) {
+        waiting.addFirst(download);
+        if (download.isCanceled()) {
+            return false;
+        }
+        isScheduled = false;
+        running = null;
+        notifyAll();
+        network.after(nanos, this::resume);
+        return true;
+    }
+
+    private synchronized void resume() {
+        if (!waiting.isEmpty()) {
+            var unused = schedule();
         }
     }
 
@@ -146,6 +167,7 @@ public final class SnapshotPuller implements AutoCloseable {
     public synchronized void cancel() {
         if (latest != null) {
             latest.cancel();
+            resume();
         }
     }
 
@@ -155,20 +177,22 @@ public final class SnapshotPuller implements AutoCloseable {
      */
     @Override
     public void close() {
-        List<SnapshotDownload> neverBegun = List.of();
+        List<SnapshotDownload> idle = List.of();
         synchronized (this) {
             isClosed = true;
-            cancel();
+            if (latest != null) {
+                latest.cancel();
+            }
             awaitEnd();
             if (running != null) {
                 running.interrupt();
             } else {
-                neverBegun = List.copyOf(waiting);
+                idle = List.copyOf(waiting);
                 waiting.clear();
             }
         }
         // These downloads only report their cancellation, which must not wait for the downloads of other groups.
-        neverBegun.forEach(SnapshotDownload::run);
+        idle.forEach(SnapshotDownload::abort);
         if (ownsNetwork) {
             network.close();
         }

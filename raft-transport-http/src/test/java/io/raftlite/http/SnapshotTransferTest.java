@@ -10,7 +10,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,40 @@ class SnapshotTransferTest {
         assertThat(sink.totalBytes).isEqualTo(SIZE);
         assertThat(snapshot.readBytes).hasValue(SIZE);
         Await.until("the snapshot is closed", () -> snapshot.closed.get() == 1);
+    }
+
+    @Test
+    void downloads_that_wait_for_a_copy_hold_up_no_other_and_continue_when_it_is_ready() throws InterruptedException {
+        EntryId slow = new EntryId(FakeSnapshot.LAST.index() + 1, FakeSnapshot.LAST.term());
+        AtomicBoolean isCopied = new AtomicBoolean();
+        snapshot.sizeBytes = 314;
+        leader.join(follower);
+        leader.serve(
+                (index, term) -> {
+                    if (index == slow.index() && !isCopied.get()) {
+                        throw new SnapshotSource.NotReadyException("it is still being copied");
+                    }
+                    return snapshot.open(FakeSnapshot.LAST.index(), term);
+                },
+                pace.bucket(Long.MAX_VALUE));
+        List<FakeSink> waiting = Stream.generate(FakeSink::new)
+                .limit(HttpNetwork.MAX_DOWNLOADS + 1)
+                .toList();
+        List<SnapshotPuller> pullers = new ArrayList<>();
+        for (FakeSink own : waiting) {
+            pullers.add(follower.transport().snapshotPuller(Await.LIMIT));
+            pullers.get(pullers.size() - 1).pull(target(slow), own, own);
+        }
+
+        follower.transport().snapshotPuller(Await.LIMIT).pull(target(FakeSnapshot.LAST), sink, sink);
+
+        assertThat(Await.next(sink.ends)).isEqualTo(FakeSink.DONE);
+        pullers.get(0).close();
+        assertThat(Await.next(waiting.get(0).ends)).endsWith(": canceled");
+        pullers.get(1).cancel();
+        assertThat(Await.next(waiting.get(1).ends)).endsWith(": canceled");
+        isCopied.set(true);
+        assertThat(Await.next(waiting.get(2).ends)).isEqualTo(FakeSink.DONE);
     }
 
     @Test
