@@ -23,6 +23,7 @@ final class Diagnosis {
     /** The text by which a node's refusal shows that a member has lost data. Nodes send it, so it must not change. */
     static final String ADD_AGAIN = "remove the member and add it again";
 
+    private static final String FREE_SPACE = "free space there; the nodes then resume by themselves";
     private static final String READ_LOG = ", and read its log";
 
     /**
@@ -200,7 +201,7 @@ final class Diagnosis {
                     "the quorum is lost: " + halted.size() + " of " + voters.size() + " voters "
                             + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
                             + haltReason(halted.get(0)),
-                    "fix the cause, and " + startAdvice(down));
+                    down.stream().allMatch(this::awaitsSpace) ? FREE_SPACE : "fix the cause, and " + startAdvice(down));
         } else if (responding < quorum && leader.isEmpty() && !moved().isEmpty()) {
             problem(
                     "the quorum is lost: " + count + ", and "
@@ -219,9 +220,7 @@ final class Diagnosis {
                     "only if their disks are lost: ",
                     recovery(down));
         } else if (leader.isEmpty() && responding - full.size() < quorum) {
-            problem(
-                    "there is no leader, because the disk is full at " + names(full),
-                    "free space there; the nodes then resume by themselves");
+            problem("there is no leader, because the disk is full at " + names(full), FREE_SPACE);
         } else if (leader.isEmpty() && responding - refused.size() < quorum) {
             problem(
                     "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
@@ -280,6 +279,10 @@ final class Diagnosis {
         return (isSuspended ? "look at the processes of " : start) + names(down);
     }
 
+    private boolean awaitsSpace(NodeStatus node) {
+        return report(node).filter(own -> own.is("awaitsSpace")).isPresent();
+    }
+
     private String haltReason(NodeStatus node) {
         return report(node).map(StatusReport::halted).orElse("its log says why");
     }
@@ -322,7 +325,11 @@ final class Diagnosis {
             return;
         }
         if (node.isHalted()) {
-            problem(name(node) + " has halted: " + haltReason(node), "fix the cause, and restart it; its log has more");
+            problem(
+                    name(node) + " has halted: " + haltReason(node),
+                    awaitsSpace(node)
+                            ? "free space on its disk; it then resumes by itself"
+                            : "fix the cause, and restart it; its log has more");
             return;
         }
         if (UnreachableReason.of(node) == UnreachableReason.NOT_OPENED) {

@@ -383,12 +383,25 @@ class DiagnosisTest {
 
     @Test
     void missing_disk_space_is_reported_with_its_amount_and_its_place() {
-        String disk = ",\"disk\":{\"directory\":\"/data/A\",\"shortages\":[{\"work\":\"copy\",\"missingBytes\":3145729}]}";
+        String disk =
+                ",\"disk\":{\"directory\":\"/data/A\",\"shortages\":[{\"work\":\"copy\",\"missingBytes\":3145729}]}";
 
-        assertThat(findings(node("A", "leader", ABC, disk), node("B", "follower", ABC, ""), node("C", "follower", ABC, "")))
+        assertThat(findings(
+                        node("A", "leader", ABC, disk), node("B", "follower", ABC, ""), node("C", "follower", ABC, "")))
                 .startsWith("the disk of A lacks 4 MiB for a copy of its database")
                 .contains("free 4 MiB on the disk of /data/A at A")
                 .hasLineCount(1);
+    }
+
+    @Test
+    void a_member_that_resumes_after_a_full_disk_needs_no_restart() {
+        String halted = ",\"halted\":\"database or disk is full\",\"awaitsSpace\":true";
+
+        assertThat(findings(
+                        node("A", "leader", ABC, ""),
+                        node("B", "follower", ABC, halted),
+                        node("C", "follower", ABC, "")))
+                .contains("database or disk is full -> free space on its disk; it then resumes by itself");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.raftlite.node;
 
-import io.raftlite.node.storage.DiskBudget;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.RaftException;
@@ -24,6 +23,7 @@ import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.node.storage.DiskBudget;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -52,7 +52,7 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RESPONSE_WAIT = Duration.ofSeconds(2);
 
-    /** A node starts one group at a time, and an earlier one may be reading a large backup. */
+    /** A node opens a limited number of groups at a time, and earlier ones may be reading large backups. */
     private static final long START_TIMEOUT_MINUTES = 10;
 
     /** How much of a group's id identifies its backup, so that a repeated request is recognized. */

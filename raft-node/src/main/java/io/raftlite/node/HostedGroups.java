@@ -6,8 +6,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** The groups that were started on one host, by name. Thread-safe. */
 final class HostedGroups {
@@ -23,7 +26,10 @@ final class HostedGroups {
     private final LeaderBalancer balancer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private boolean isClosed;
+    private volatile boolean isClosed;
+
+    /** The threads that are starting or deleting a group, by its name. Guarded by this object, which none of them holds meanwhile. */
+    private final Map<String, Thread> owners = new TreeMap<>();
 
     HostedGroups(NodeHost host) {
         this.host = host;
@@ -58,17 +64,51 @@ final class HostedGroups {
         return closed;
     }
 
-    synchronized RaftNode start(String name, Start start) throws NodeException {
-        requireStopped(name, "the group " + name + " runs already");
-        RaftNode group = start.start();
-        groups.put(name, group);
-        balancer.postpone();
-        var unused = group.stopped().whenComplete((done, failure) -> {
-            if (failure != null && groups.values().stream().allMatch(RaftNode::isStopping)) {
-                stopped.completeExceptionally(failure);
+    /** Starts a group. Groups with other names start and stop meanwhile. */
+    RaftNode start(String name, Start start) throws NodeException {
+        acquire(name);
+        try {
+            requireStopped(name, "the group " + name + " runs already");
+            RaftNode group = start.start();
+            groups.put(name, group);
+            balancer.postpone();
+            var unused = group.stopped().whenComplete((done, failure) -> {
+                if (failure != null && groups.values().stream().allMatch(RaftNode::isStopping)) {
+                    stopped.completeExceptionally(failure);
+                }
+            });
+            return group;
+        } finally {
+            release(name);
+        }
+    }
+
+    private synchronized void acquire(String name) {
+        awaitOthers(name::equals);
+        if (owners.putIfAbsent(name, Thread.currentThread()) != null) {
+            throw new IllegalStateException("this thread is starting the group " + name + " already");
+        }
+    }
+
+    private synchronized void release(String name) {
+        owners.remove(name);
+        notifyAll();
+    }
+
+    /** Waits until no other thread starts or deletes one of these groups. An interrupt is kept for later. */
+    private synchronized void awaitOthers(Predicate<String> names) {
+        boolean isInterrupted = false;
+        while (owners.entrySet().stream()
+                .anyMatch(owner -> names.test(owner.getKey()) && owner.getValue() != Thread.currentThread())) {
+            try {
+                TimeUnit.SECONDS.timedWait(this, 1);
+            } catch (InterruptedException later) {
+                isInterrupted = true;
             }
-        });
-        return group;
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void requireStopped(String name, String otherwise) {
@@ -84,10 +124,15 @@ final class HostedGroups {
     }
 
     /** Deletes the data of a group that does not run. */
-    synchronized void delete(String name) throws NodeException {
-        requireStopped(name, "the group " + name + " runs: close it first");
-        groups.remove(name);
-        host.delete(name);
+    void delete(String name) throws NodeException {
+        acquire(name);
+        try {
+            requireStopped(name, "the group " + name + " runs: close it first");
+            groups.remove(name);
+            host.delete(name);
+        } finally {
+            release(name);
+        }
     }
 
     /** Closes a group at once, because nobody needs it any more. */
@@ -113,10 +158,10 @@ final class HostedGroups {
             isClosed = true;
             balancer.close();
         }
-        List<RaftNode> all = List.copyOf(groups.values());
-        Shutdown.close(host, all.stream().map(RaftNode::parts).toList());
-        // Another thread may be closing a group already, whose members and clients still need the port.
-        all.forEach(RaftNode::awaitClosed);
+        // The groups that run hand over their leadership first, because a start may take long.
+        closeGroups();
+        awaitOthers(name -> true);
+        closeGroups();
         boolean isInterrupted = Thread.interrupted();
         host.close();
         stopped.complete(null);
@@ -124,5 +169,12 @@ final class HostedGroups {
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void closeGroups() {
+        List<RaftNode> all = List.copyOf(groups.values());
+        Shutdown.close(host, all.stream().map(RaftNode::parts).toList());
+        // Another thread may be closing a group already, whose members and clients still need the port.
+        all.forEach(RaftNode::awaitClosed);
     }
 }

@@ -81,6 +81,12 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     /** The fixed groups that had data here at the start; the program may start them much later, or never. */
     private final Set<String> fixedOnDisk = ConcurrentHashMap.newKeySet();
 
+    private final GroupOpener opener;
+    private final FullDiskRetries retries;
+
+    /** Why the last slow start of each group has failed, so that a reason is logged once. */
+    private final Map<String, String> lateFailures = new ConcurrentHashMap<>();
+
     private final Catalog machine = new Catalog(this::wake);
     private final RaftNode catalog;
 
@@ -98,6 +104,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         this.groups = groups;
         this.kinds = kinds;
         this.onStart = onStart;
+        this.opener = new GroupOpener(host.background(), this::openedLate);
+        this.retries = new FullDiskRetries(host.diskBudget(), System::nanoTime);
         // An API with a custom route has no routes for raw commands. This one refuses restores, because a backup would
         // list groups that do not exist.
         List<Route> noRestore = List.of(new Route(Permission.ADMIN, "POST", "/api/v1/restore", request -> {
@@ -124,7 +132,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         });
     }
 
-    /** Reopens the groups that have data here, and begins to follow the catalog. One that cannot start leaves the others running. */
+    /** Reopens the groups that have data here, and begins to follow the catalog. One that is slow, or cannot start, leaves the others running. */
     void start() throws NodeException {
         Map<String, Birth> births = readDirectories();
         CatalogProbe probe = new CatalogProbe(host.security().peers(), host.background());
@@ -133,11 +141,12 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         births.keySet().removeAll(removal.check());
         births.forEach((name, birth) -> {
             try {
-                start(name, requireNonNull(known.get(name)).file, Map.of(), birth, Optional.empty());
+                opener.open(name, () -> reopen(name, () -> birth));
             } catch (IOException | RuntimeException failure) {
                 logCannotStart(name, failure);
             }
         });
+        CompletableFuture<Void> reopened = opener.ended();
         CatalogCommand.Register self =
                 new CatalogCommand.Register(status().self().value(), config.name(), new TreeSet<>(kinds.keySet()));
         ReconcilePlanner plan = new ReconcilePlanner(clusterName, self);
@@ -164,6 +173,45 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                                     new BackupManifest.View(cluster, status(), state(), logIds()), System.nanoTime()));
         });
         wake();
+        // The program may expect to find its groups.
+        reopened.join();
+    }
+
+    /** Reads the identity of a group that has data here. */
+    private interface StoredBirth {
+        Birth read() throws IOException;
+    }
+
+    private void reopen(String name, StoredBirth birth) throws IOException {
+        try {
+            start(name, requireNonNull(known.get(name)).file, Map.of(), birth.read(), Optional.empty());
+        } catch (IOException | RuntimeException failure) {
+            var unused = retries.failed(name, failure);
+            throw failure;
+        }
+    }
+
+    @Override
+    public void resume(String group) throws IOException {
+        opener.open(group, () -> {
+            // Another thread may have deleted the group since the step was planned.
+            if (retries.isDue(group)) {
+                reopen(group, () -> DataDirectory.birth(directory(group))
+                        .orElseThrow(() -> new IOException("its data is gone from " + directory(group))));
+                logger.info("{} [GROUP] has resumed the group {} after a full disk", config.name(), group);
+            }
+        });
+    }
+
+    private void openedLate(String name, @Nullable Throwable failure) {
+        if (failure == null) {
+            wake();
+            return;
+        }
+        String reason = String.valueOf(failure.getMessage());
+        if (!reason.equals(lateFailures.put(name, reason))) {
+            logCannotStart(name, failure);
+        }
     }
 
     /** Returns the log ids of the groups that run here, but not of a deleted group whose name is in use again. */
@@ -206,7 +254,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         return births;
     }
 
-    private void logCannotStart(String name, Exception failure) {
+    private void logCannotStart(String name, Throwable failure) {
         logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, failure.getMessage());
     }
 
@@ -245,6 +293,12 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
             });
             // The start may have applied a recovery.
             known.put(name, new Known(file, group.served().report().cluster()));
+            lateFailures.remove(name);
+            retries.started(name);
+            group.lifecycle().onStop(() -> group.lifecycle()
+                    .cause()
+                    .filter(cause -> !config.inMemory() && retries.failed(name, cause))
+                    .ifPresent(cause -> group.markAwaitingSpace()));
             group.callContext().guardChanges(change -> awaitNoOldData(name, group, change));
             // A new leader reports the members, and continues a move.
             group.onChange(status -> {
@@ -260,7 +314,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
 
     /**
      * Marks a directory that has no identity yet for the group that is starting in it. An earlier start may have failed, and left
-     * its file, which would make the node take a fixed group for that one, and delete it. Groups start one at a time.
+     * its file, which would make the node take a fixed group for that one, and delete it. Groups with one name start one at a time.
      *
      * @param file empty for a fixed group
      */
@@ -356,27 +410,34 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
 
     @Override
     public Inventory inventory() {
+        // Read first: a group that has opened since then is complete in what follows.
+        Set<String> busy = opener.busy();
         Map<String, Local> all = new HashMap<>();
         known.forEach((name, group) -> all.put(name, local(name, group)));
-        return new Inventory(all, fixed(), founders());
+        Set<String> resumable =
+                new TreeSet<>(all.keySet().stream().filter(retries::isDue).toList());
+        return new Inventory(all, fixed(busy), founders(busy), busy, resumable);
     }
 
-    private Set<String> fixed() {
+    private Set<String> fixed(Set<String> busy) {
         fixedOnDisk.removeIf(name -> groups.find(name).isPresent() || !Files.exists(directory(name)));
         Set<String> names = new TreeSet<>(fixedOnDisk);
         for (String name : groups.all().keySet()) {
-            if (!has(name) && !name.equals(Catalog.NAME)) {
+            if (!has(name) && !busy.contains(name) && !name.equals(Catalog.NAME)) {
                 names.add(name);
             }
         }
         return names;
     }
 
-    private List<Founder> founders() {
+    private List<Founder> founders(Set<String> busy) {
         List<Founder> founders = new ArrayList<>();
         groups.all().forEach((name, group) -> {
             Status status = group.engine().monitor().published();
-            if (FoundingGuard.isUnfounded(status) && !group.isStopping() && !name.equals(Catalog.NAME)) {
+            if (FoundingGuard.isUnfounded(status)
+                    && !group.isStopping()
+                    && !busy.contains(name)
+                    && !name.equals(Catalog.NAME)) {
                 boolean isEmpty = status.lastIndex() < status.firstIndex();
                 founders.add(
                         new Founder(name, isEmpty, group.engine().founding().isPermitted()));
@@ -437,7 +498,14 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     }
 
     @Override
-    public void create(GroupEntry group, Birth birth) throws IOException {
+    public void create(GroupEntry group, Birth birth, boolean mayFound) throws IOException {
+        opener.open(group.name(), () -> {
+            create(group, birth);
+            permitFounding(group.name(), mayFound);
+        });
+    }
+
+    private void create(GroupEntry group, Birth birth) throws IOException {
         GroupFile file = new GroupFile(group.id(), group.kind(), group.firstIndex());
         Path directory = directory(group.name());
         var unused = kind(group.kind());
@@ -463,6 +531,11 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
 
     @Override
     public void delete(String group) throws IOException {
+        opener.exclusively(group, () -> discard(group));
+    }
+
+    private void discard(String group) throws IOException {
+        lateFailures.remove(group);
         if (has(group) || (!config.inMemory() && GroupFile.exists(directory(group)))) {
             try {
                 groups.discard(group);
@@ -470,6 +543,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                 throw new IOException(failure.getMessage(), failure);
             }
             known.remove(group);
+            retries.deleted(group);
             logger.info("{} [GROUP] has deleted its data of the group {}", config.name(), group);
         }
     }
@@ -507,5 +581,6 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     /** Ends the tasks that start and delete groups. */
     void close() {
         Stream.of(task, removalTask).filter(Objects::nonNull).forEach(SerialTask::end);
+        opener.close();
     }
 }

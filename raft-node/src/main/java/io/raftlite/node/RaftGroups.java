@@ -62,10 +62,12 @@ public final class RaftGroups implements AutoCloseable {
         }
 
         /**
-         * Lets groups of a kind be {@linkplain RaftGroups#create created} at run time. The node reopens them after a restart.
+         * Lets groups of a kind be {@linkplain RaftGroups#create created} at run time. The node reopens them after a restart, and
+         * after they have halted on a full disk, once there is space.
          *
          * @param kind lower-case letters, digits, {@code -} and {@code _}
-         * @param factory returns a new and empty state machine for the group with this name, whenever that starts here
+         * @param factory returns a new and empty state machine for the group with this name, whenever that starts here. Factories
+         *     are called one at a time, so leave slow work to {@link io.raftlite.replica.DurableStateMachine#open}
          */
         public Builder kind(String kind, Function<String, ? extends StateMachine> factory) {
             if (!Addresses.isGroup(kind) || kind.equals(CatalogRoutes.STORE)) {
@@ -108,7 +110,7 @@ public final class RaftGroups implements AutoCloseable {
 
         /**
          * Opens the port. With a kind, the node also starts the group {@code _catalog}, which lists the groups of the cluster, and
-         * those of them that have data here.
+         * those of them that have data here. It returns when all of those are open; each serves as soon as it is.
          *
          * @throws NodeException if the port cannot be had, or the data of the catalog cannot be used
          */
@@ -133,22 +135,28 @@ public final class RaftGroups implements AutoCloseable {
     private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
 
+    /** Several groups may be opening, but the factories and the listener of the program are called by one thread at a time. */
+    private final Object programCalls = new Object();
+
     private RaftGroups(Builder builder, NodeHost host, HostedGroups groups) throws NodeException {
         this.config = builder.config;
         this.host = host;
         this.groups = groups;
         Map<String, ManagedGroups.Kind> kinds = new TreeMap<>();
-        builder.kinds.forEach((kind, factory) -> kinds.put(
-                kind,
-                (name, group, birth) ->
-                        start(group, requireNonNull(factory.apply(name), "the factory returned null"), birth)));
+        builder.kinds.forEach((kind, factory) ->
+                kinds.put(kind, (name, group, birth) -> start(group, machine(factory, name), birth)));
+        BiConsumer<String, RaftNode> listener = builder.onStart;
         if (builder.hasStores) {
             kinds.put(
                     CatalogRoutes.STORE, (name, group, birth) -> RaftNode.startStore(host, group, stores.get(), birth));
         }
         this.managed = kinds.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new ManagedGroups(host, groups, kinds, builder.onStart));
+                : Optional.of(new ManagedGroups(host, groups, kinds, (name, group) -> {
+                    synchronized (programCalls) {
+                        listener.accept(name, group);
+                    }
+                }));
         this.admin = managed.map(
                 own -> new GroupAdmin(own, own::isFixed, config.tuning().firstIndex()));
         this.restorer = managed.map(
@@ -168,6 +176,12 @@ public final class RaftGroups implements AutoCloseable {
             managed.get().start();
         }
         locator.opened();
+    }
+
+    private StateMachine machine(Function<String, ? extends StateMachine> factory, String group) {
+        synchronized (programCalls) {
+            return requireNonNull(factory.apply(group), "the factory returned null");
+        }
     }
 
     private Optional<NodeHandler> handler(String group) {

@@ -117,6 +117,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     /** Stays true: a follower that falls behind later still forwards requests. */
     private volatile boolean hasCaughtUp;
 
+    private volatile boolean awaitsSpace;
+
     private @Nullable NodeHandler handler;
 
     private RaftNode(
@@ -656,13 +658,15 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 birth.cluster(),
                 config.electionTimeout(),
                 engine.transport().peers(),
-                directory.filter(DataDirectory::lacksRoom).isPresent(),
+                directory.filter(DataDirectory::lacksRoom).isPresent()
+                        || (awaitsSpace && host.diskBudget().isExhausted()),
                 engine::snapshotReport,
                 engine.meters().slowness().explanation(System.nanoTime()),
                 engine.meters().taskFailures().explanation(System.nanoTime()),
                 schedule.map(BackupSchedule::last),
                 schedule.flatMap(BackupSchedule::failure),
                 lifecycle.cause().map(String::valueOf),
+                awaitsSpace,
                 security.protection(),
                 machineReport,
                 host.diskBudget(),
@@ -816,6 +820,11 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         engine.loop().execute(() -> {
             throw cause;
         });
+    }
+
+    /** Records for the status that this group has halted on a full disk, and that its node will open it again. */
+    void markAwaitingSpace() {
+        awaitsSpace = true;
     }
 
     GroupLifecycle lifecycle() {

@@ -1,11 +1,11 @@
 package io.raftlite.node.api;
 
-import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.storage.DiskBudget;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param lastBackup when the last good scheduled backup was made, if the node makes any
  * @param failingBackup why the latest scheduled backup has failed, if it has
  * @param halted why the node has halted, if it has
+ * @param awaitsSpace whether it has halted on a full disk, and resumes by itself
  * @param protection who can use the node
  * @param machine the state machine's part of the status, if it has one
  * @param diskBudget the budget of the whole node
@@ -49,6 +50,7 @@ public record NodeReport(
         Optional<Instant> lastBackup,
         Optional<String> failingBackup,
         Optional<String> halted,
+        boolean awaitsSpace,
         Protection protection,
         Optional<MachineReport> machine,
         DiskBudget diskBudget,

@@ -1,6 +1,5 @@
 package io.raftlite.node.api;
 
-import io.raftlite.node.storage.DiskBudget;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
@@ -10,6 +9,7 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.FileTransfers;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskUsage;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -80,6 +80,7 @@ public final class StatusHandlers {
                 .add(report.machine().isPresent() ? report.machine().get()::write : new JsonBuilder())
                 .put("security", describe(report.protection()))
                 .put("halted", report.halted())
+                .put("awaitsSpace", report.awaitsSpace())
                 .put("parked", status.parked())
                 .put("drained", report.drain().isDrained())
                 .put("awaitsRestart", report.awaitsRestart())
@@ -125,8 +126,9 @@ public final class StatusHandlers {
 
     private static JsonBuilder describe(DiskBudget.Report budget) {
         List<JsonBuilder> shortages = budget.shortages().stream()
-                .map(shortage ->
-                        new JsonBuilder().put("work", shortage.work().code()).put("missingBytes", shortage.missingBytes()))
+                .map(shortage -> new JsonBuilder()
+                        .put("work", shortage.work().code())
+                        .put("missingBytes", shortage.missingBytes()))
                 .toList();
         return new JsonBuilder()
                 .put("headroomBytes", budget.headroomBytes())

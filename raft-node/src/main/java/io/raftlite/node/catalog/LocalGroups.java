@@ -34,16 +34,26 @@ public interface LocalGroups {
      *
      * @param created those of the catalog, by name
      * @param fixed the names of the fixed ones that run here, or have data
+     * @param busy the groups that are being opened or deleted, about which the other fields may be incomplete
+     * @param resumable the groups that have stopped on a full disk, and should be opened again now
      */
-    record Inventory(Map<String, Local> created, Set<String> fixed, List<Founder> founders) {}
+    record Inventory(
+            Map<String, Local> created,
+            Set<String> fixed,
+            List<Founder> founders,
+            Set<String> busy,
+            Set<String> resumable) {}
 
     Inventory inventory();
 
     /** Gives or takes the permit to found a log. A group starts without it. */
     void permitFounding(String group, boolean isPermitted);
 
-    /** Creates the data of a group, and starts it; blocks. */
-    void create(GroupEntry group, Birth birth) throws IOException;
+    /** Creates the data of a group, and starts it. Blocks briefly: a slow group is {@code busy} until it has started or failed. */
+    void create(GroupEntry group, Birth birth, boolean mayFound) throws IOException;
+
+    /** Opens a {@code resumable} group again; blocks like {@link #create}. */
+    void resume(String group) throws IOException;
 
     /** Closes a group, and keeps its data; blocks. */
     void stop(String group);

@@ -41,6 +41,9 @@ public final class ReconcilePlanner {
     /** Creates the data of a group here, and starts it. */
     public record Start(GroupEntry group, Birth birth, boolean mayFound) implements Step {}
 
+    /** Opens a group again that has stopped on a full disk. */
+    public record Resume(String group) implements Step {}
+
     /** Gives or takes the permit to found the log of a group. */
     public record Permit(String group, boolean mayFound) implements Step {}
 
@@ -98,11 +101,11 @@ public final class ReconcilePlanner {
         if (registered == null && !isRecovered && state.deleteIndex() > 0) {
             // This node may have been removed and added again, which has dropped its leftovers.
             locals.forEach((name, local) -> {
-                if (!isListed(state, name, local)) {
+                if (!isListed(state, name, local) && !groups.busy().contains(name)) {
                     steps.add(new Discard(name));
                 }
             });
-            if (!steps.isEmpty()) {
+            if (!steps.isEmpty() || !groups.busy().isEmpty()) {
                 return steps;
             }
         }
@@ -116,9 +119,10 @@ public final class ReconcilePlanner {
             forgetRemovedNodes(state, catalog.configuration(), steps);
         }
         // Do not start a group while a leftover with its name is unconfirmed: resolving that would delete the new data.
-        Set<String> blocked = new HashSet<>();
+        // A busy group gets no step at all: a leftover could be confirmed while its data is being created.
+        Set<String> blocked = new HashSet<>(groups.busy());
         for (Leftover leftover : state.leftovers()) {
-            if (leftover.node().equals(self.node())) {
+            if (leftover.node().equals(self.node()) && !groups.busy().contains(leftover.group())) {
                 resolve(state, catalog.configuration(), leftover, locals).ifPresent(step -> {
                     blocked.add(leftover.group());
                     steps.add(step);
@@ -130,6 +134,12 @@ public final class ReconcilePlanner {
                 boolean mayFound =
                         group.firstIndex() != GroupEntry.FROM_BACKUP && FoundingPlanner.mayFound(state, group, true);
                 steps.add(new Start(group, birth(group), mayFound));
+            }
+        }
+        for (String name : groups.resumable()) {
+            Local local = locals.get(name);
+            if (local != null && !blocked.contains(name) && isListed(state, name, local)) {
+                steps.add(new Resume(name));
             }
         }
         for (LocalGroups.Founder founder : groups.founders()) {

@@ -81,10 +81,13 @@ public final class Reconciler {
             return isDropped ? execute(ReconcilePlanner.confirm(drop.leftover()), failed) : DONE;
         }
         if (step instanceof ReconcilePlanner.Start start) {
-            attempt("start", start.group().name(), failed, () -> {
-                groups.create(start.group(), start.birth());
-                groups.permitFounding(start.group().name(), start.mayFound());
-            });
+            attempt(
+                    "start",
+                    start.group().name(),
+                    failed,
+                    () -> groups.create(start.group(), start.birth(), start.mayFound()));
+        } else if (step instanceof ReconcilePlanner.Resume resume) {
+            attempt("resume", resume.group(), failed, () -> groups.resume(resume.group()));
         } else if (step instanceof ReconcilePlanner.Discard discard) {
             attempt("delete", discard.group(), failed, () -> groups.delete(discard.group()));
         } else if (step instanceof ReconcilePlanner.Permit permit) {
