@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 
 /** {@link ValueCommands} in SQLite, with the settings of the manual. Only its writes are measured, so it has no views. */
 @SuppressWarnings("NullAway.Init") // The node calls open first.
-final class SqliteMachine implements DurableStateMachine {
+public final class SqliteMachine implements DurableStateMachine {
     private String url;
     private Connection db;
     private PreparedStatement putValue;

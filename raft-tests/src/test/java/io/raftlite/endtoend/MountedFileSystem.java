@@ -5,9 +5,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Assumptions;
 
-/** A file system for a test; mounting needs root. */
+/** A file system for a test; mounting needs root, or a user namespace. */
 final class MountedFileSystem implements AutoCloseable {
     /**
      * Shuts an ext4 file system down at once, without further writes: EXT4_IOC_SHUTDOWN, without flushing the journal.
@@ -67,10 +68,16 @@ final class MountedFileSystem implements AutoCloseable {
         return mount;
     }
 
+    /** Changes the size of a file system in memory. */
+    void resize(long bytes) throws IOException, InterruptedException {
+        SystemCommand.run("mount", "--options-mode", "ignore", "-o", "remount,size=" + bytes, at.toString());
+    }
+
     /** Uses up all free space. */
     void fill() throws IOException {
         byte[] chunk = new byte[1 << 16];
-        try (OutputStream filler = Files.newOutputStream(filler())) {
+        try (OutputStream filler =
+                Files.newOutputStream(filler(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (true) {
                 filler.write(chunk);
             }
