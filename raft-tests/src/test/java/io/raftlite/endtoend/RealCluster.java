@@ -51,6 +51,7 @@ final class RealCluster implements AutoCloseable {
     private final TreeMap<String, String> joined = new TreeMap<>();
     private final TreeMap<String, String> advertised = new TreeMap<>();
     private boolean hasIds;
+    private String heap = HEAP;
     private final TreeMap<String, Supplier<Path>> versions = new TreeMap<>();
 
     RealCluster(Path directory, int size, String... options) {
@@ -80,6 +81,11 @@ final class RealCluster implements AutoCloseable {
     /** Sets the options with which nodes are started from now on. */
     void options(String... options) {
         this.options = List.of(options);
+    }
+
+    /** Sets the heap of the nodes that are started from now on, such as {@code 128m}. */
+    void heap(String size) {
+        heap = "-Xmx" + size;
     }
 
     static Path root() {
@@ -184,6 +190,7 @@ final class RealCluster implements AutoCloseable {
                 version == null
                         ? nodeCommand()
                         : List.of(java(), C1_ONLY, HEAP, "-jar", version.get().toString()));
+        command.replaceAll(option -> option.equals(HEAP) ? heap : option);
         command.addAll(List.of("--id", name, "--port", String.valueOf(ports.get(name))));
         String peers = names().stream()
                 .filter(peer -> !peer.equals(name) && !joined.containsKey(peer))
