@@ -81,10 +81,11 @@ public interface DurableStateMachine extends StateMachine {
 
     /**
      * Returns how much disk space a copy or a stream of the database takes, roughly. The node reserves that much before {@link
-     * #copyTo}, and refuses the copy if the disk lacks it. Override this if a copy is much smaller than the database: hard links take
-     * no space. Called on the thread of {@code copyTo}. An exception fails only this copy.
+     * #copyTo}, and refuses the copy if the disk lacks it. Override this if a copy is much smaller or larger than {@code
+     * fileBytes}; hard links take no space. Called on the thread of {@code copyTo}. An exception fails only this copy.
      *
-     * @param fileBytes the size of all files of the database
+     * @param fileBytes the size of the files of the database, without those named {@code *.sst} or {@code *.blob}, which a
+     *     checkpoint of RocksDB links
      */
     default long copyBytes(long fileBytes) throws Exception {
         return fileBytes;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -26,11 +27,7 @@ class DatabaseCopyTest {
                 return copyBytes;
             }
         };
-        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
-        NodeConfig config = NodeConfig.builder("sums", "A", members)
-                .data(directory.resolve("data"))
-                .build();
-        try (RaftNode node = RaftNode.start(config, machine)) {
+        try (RaftNode node = RaftNode.start(config(), machine)) {
             node.submit(Sum.number(1)).get(1, MINUTES);
 
             assertThatThrownBy(() -> node.backup(directory.resolve("backup")))
@@ -42,5 +39,39 @@ class DatabaseCopyTest {
             node.backup(directory.resolve("backup"));
             assertThat(machine.copies).hasValue(1);
         }
+    }
+
+    @Test
+    void the_files_that_a_checkpoint_of_rocksdb_links_need_no_space() throws Exception {
+        DurableSum machine = new DurableSum(true) {
+            @Override
+            public void open(Path database) throws IOException {
+                super.open(database);
+                Path rocks = Files.createDirectories(database.resolve("rocks"));
+                Files.write(rocks.resolve("000007.sst"), new byte[400_000]);
+                Files.write(rocks.resolve("000008.blob"), new byte[400_000]);
+                Files.write(rocks.resolve("000009.log"), new byte[100_000]);
+            }
+
+            @Override
+            public long copyBytes(long fileBytes) {
+                copyBytes = fileBytes;
+                return fileBytes;
+            }
+        };
+        try (RaftNode node = RaftNode.start(config(), machine)) {
+            node.submit(Sum.number(1)).get(1, MINUTES);
+
+            node.backup(directory.resolve("backup"));
+
+            assertThat(copyBytes).isBetween(100_000L, 200_000L);
+        }
+    }
+
+    private NodeConfig config() {
+        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
+        return NodeConfig.builder("sums", "A", members)
+                .data(directory.resolve("data"))
+                .build();
     }
 }

@@ -109,12 +109,6 @@ final class RocksDbMachine implements DurableStateMachine {
         };
     }
 
-    /** A checkpoint consists of hard links. */
-    @Override
-    public long copyBytes(long fileBytes) {
-        return 0;
-    }
-
     @Override
     public boolean copyTo(Path directory) throws RocksDBException {
         try (Checkpoint checkpoint = Checkpoint.create(db)) {

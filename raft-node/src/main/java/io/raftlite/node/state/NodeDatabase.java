@@ -244,13 +244,21 @@ public final class NodeDatabase {
             state.hold();
             return () -> {
                 try {
-                    space.requireMore(machine.copyBytes(sizeBytes()));
+                    space.requireMore(machine.copyBytes(unlinkedBytes()));
                     return machine.copyTo(files);
                 } finally {
                     applier.execute(state::release);
                 }
             };
         }));
+    }
+
+    /**
+     * Returns the size of the files that a copy must write. A checkpoint of RocksDB links its table files, which never change.
+     * Only their names show that in advance: a copy that turns out to write them cannot be stopped.
+     */
+    private long unlinkedBytes() {
+        return FileTree.bytes(directory.current(), file -> !file.endsWith(".sst") && !file.endsWith(".blob"));
     }
 
     private void streamTo(Path copy, DiskReservation space, Supplier<Snapshot> capture) throws IOException {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Deletes and measures directories recursively. */
@@ -28,13 +29,20 @@ public final class FileTree {
 
     /** Returns the size of a file, or of the files in a tree. A file that is deleted meanwhile counts as empty. */
     public static long bytes(Path tree) {
+        return bytes(tree, name -> true);
+    }
+
+    /** Returns the size of the files in a tree that have certain names. */
+    public static long bytes(Path tree, Predicate<String> names) {
         File[] files = tree.toFile().listFiles();
         if (files == null) {
-            return tree.toFile().length();
+            return names.test(String.valueOf(tree.getFileName()))
+                    ? tree.toFile().length()
+                    : 0;
         }
         long bytes = 0;
         for (File file : files) {
-            bytes += Files.isSymbolicLink(file.toPath()) ? 0 : bytes(file.toPath());
+            bytes += Files.isSymbolicLink(file.toPath()) ? 0 : bytes(file.toPath(), names);
         }
         return bytes;
     }
