@@ -384,9 +384,6 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             var unused = node.takeSnapshot();
         }
         openRestore.claim(restorable.unwrittenBytes());
-        if (node.isStopping()) {
-            openRestore.close();
-        }
         long lastIndex = restorable.isReplacing() ? PendingRestore.NONE : restorable.lastIndex();
         if (abandoned.isAbandoned(lastIndex, System.nanoTime()) && node.status().isLeader()) {
             var unused = submit(RestoreProtocol.drop(lastIndex));

@@ -42,7 +42,7 @@ final class ReservedDownload implements SnapshotStore.Incoming {
 
     @Override
     public void restart() throws IOException {
-        space.close();
+        space.claim(0);
         writtenBytes = 0;
         target.restart();
     }

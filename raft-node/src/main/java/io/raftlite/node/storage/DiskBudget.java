@@ -208,9 +208,9 @@ public final class DiskBudget {
     /** Changes a reservation without a check. */
     void set(DiskReservation reservation, long bytes) {
         reservation.resize(bytes);
-        if (bytes > 0) {
-            reservations.add(reservation);
-        } else {
+        reservations.add(reservation);
+        // Checked after it is added, because another thread may be closing it.
+        if (!reservation.isOpen()) {
             reservations.remove(reservation);
         }
     }

@@ -20,6 +20,7 @@ public final class DiskReservation implements AutoCloseable {
     private final DiskBudget.Work work;
     private final LongSupplier writtenBytes;
     private volatile long bytes;
+    private volatile boolean isClosed;
 
     DiskReservation(DiskBudget budget, DiskBudget.Work work, LongSupplier writtenBytes) {
         this.budget = budget;
@@ -29,9 +30,17 @@ public final class DiskReservation implements AutoCloseable {
 
     /** Makes this reservation at least {@code totalBytes} large, or throws. */
     public void require(long totalBytes) throws IOException {
+        requireNotClosed();
         if (totalBytes > bytes) {
             // A client may announce any size, and sums of sizes must not overflow.
             budget.grow(this, Math.min(totalBytes, MAX_BYTES));
+        }
+    }
+
+    /** A copy runs on a thread of its own, and may continue after its caller has given up. */
+    private void requireNotClosed() throws IOException {
+        if (isClosed) {
+            throw new IOException("the work that reserved this disk space has ended");
         }
     }
 
@@ -87,7 +96,8 @@ public final class DiskReservation implements AutoCloseable {
             }
         }
 
-        private boolean advance(int count) {
+        private boolean advance(int count) throws IOException {
+            requireNotClosed();
             position += count;
             if (!isRefused && position > checkedPosition) {
                 boolean isFirst = checkedPosition == 0;
@@ -114,7 +124,7 @@ public final class DiskReservation implements AutoCloseable {
 
     /** Returns whether any space is reserved. */
     public boolean isOpen() {
-        return bytes > 0;
+        return bytes > 0 && !isClosed;
     }
 
     DiskBudget.Work work() {
@@ -133,9 +143,10 @@ public final class DiskReservation implements AutoCloseable {
         bytes = totalBytes;
     }
 
-    /** Returns the space to the budget. Idempotent. */
+    /** Returns the space to the budget, for good. Idempotent. */
     @Override
     public void close() {
+        isClosed = true;
         claim(0);
     }
 }

@@ -137,6 +137,24 @@ class DiskBudgetTest {
     }
 
     @Test
+    void a_copy_that_outlives_its_reservation_ends_and_takes_no_space() {
+        DiskReservation space = budget.open(Work.COPY, () -> 0);
+
+        assertThatThrownBy(() -> space.write(
+                        out -> {
+                            out.write(new byte[2 << 20]);
+                            space.close();
+                            out.write(new byte[2 << 20]);
+                        },
+                        new ByteArrayOutputStream()))
+                .hasMessageContaining("has ended");
+        assertThatThrownBy(() -> space.requireMore(200 * MIB)).hasMessageContaining("has ended");
+        space.claim(200 * MIB);
+
+        assertThat(budget.report()).contains(new DiskBudget.Report(100 * MIB, 0, 300 * MIB, List.of()));
+    }
+
+    @Test
     void the_trash_gives_up_only_the_space_that_is_reserved() throws IOException {
         for (String group : List.of("older", "newer")) {
             Path data = Files.createDirectory(directory.resolve(group));
