@@ -518,6 +518,11 @@ final class Engine implements ReplicaInternals {
         return snapshots.report(monitor.status().snapshot(), fetcher.receiving());
     }
 
+    /** Returns whether the state machine has a database that it has not closed. */
+    boolean holdsDatabase() {
+        return database.filter(own -> !own.isClosed()).isPresent();
+    }
+
     /** Has the database closed, after the loop has stopped; {@link #awaitMachine} waits for that. */
     void closeDatabase() {
         database.ifPresent(NodeDatabase::close);

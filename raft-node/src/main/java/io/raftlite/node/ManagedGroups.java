@@ -196,11 +196,23 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         opener.open(group, () -> {
             // Another thread may have deleted the group since the step was planned.
             if (retries.isDue(group)) {
+                closeHalted(group);
                 reopen(group, () -> DataDirectory.birth(directory(group))
                         .orElseThrow(() -> new IOException("its data is gone from " + directory(group))));
                 logger.info("{} [GROUP] has resumed the group {} after a full disk", config.name(), group);
             }
         });
+    }
+
+    /**
+     * Closes a group that has halted, and throws while its database is still open. A new state machine would find the lock of the
+     * old one's transaction, or miss its last commit and apply those commands again.
+     */
+    private void closeHalted(String name) throws IOException {
+        groups.abandon(name);
+        if (groups.find(name).filter(old -> old.engine().holdsDatabase()).isPresent()) {
+            throw new IOException("its database stays open until a command, query or copy ends");
+        }
     }
 
     private void openedLate(String name, @Nullable Throwable failure) {

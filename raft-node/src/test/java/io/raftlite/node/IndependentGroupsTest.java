@@ -42,6 +42,9 @@ class IndependentGroupsTest {
     private final Map<String, RaftNode> running = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
     private final AtomicInteger failedOpens = new AtomicInteger();
+    private final Map<String, DurableSum> databases = new ConcurrentHashMap<>();
+    private final Set<String> isOpen = ConcurrentHashMap.newKeySet();
+    private final Set<String> openedTwice = ConcurrentHashMap.newKeySet();
     private volatile String slow = "";
     private RaftGroups.Builder builder;
     private RaftGroups node;
@@ -68,6 +71,10 @@ class IndependentGroupsTest {
                 failedOpens.incrementAndGet();
                 throw new IOException(FULL);
             }
+            if (!isOpen.add(group)) {
+                openedTwice.add(group);
+            }
+            databases.put(group, this);
             super.open(directory);
         }
 
@@ -77,6 +84,12 @@ class IndependentGroupsTest {
                 throw new IOException(failures.get(group));
             }
             super.commit(index, record, obsolete);
+        }
+
+        @Override
+        public void close() {
+            super.close();
+            isOpen.remove(group);
         }
     }
 
@@ -196,6 +209,27 @@ class IndependentGroupsTest {
         assertThat(started.poll(1, MINUTES)).isEqualTo("orders");
         assertThat(add("orders", 100)).isEqualTo(111);
         assertThat(node.find("faulty").orElseThrow().stopped()).isCompletedExceptionally();
+    }
+
+    @Test
+    void a_group_resumes_only_after_its_old_database_is_closed() throws Exception {
+        create("orders");
+        add("orders", 1);
+        RaftNode halted = running.get("orders");
+        DurableSum old = databases.get("orders");
+        var unused = halted.read(Sum.number(DurableSum.SLOW));
+        old.isQuerying.await();
+        halt("orders", FULL);
+        failures.clear();
+        halted.lifecycle().closed().get(1, MINUTES);
+        // The attempt that has closed the group would open it before this one.
+        create("other");
+
+        old.mayEnd.countDown();
+
+        assertThat(started.poll(1, MINUTES)).isEqualTo("orders");
+        assertThat(openedTwice).isEmpty();
+        assertThat(add("orders", 100)).isEqualTo(111);
     }
 
     @Test

@@ -51,6 +51,7 @@ public final class NodeDatabase {
     private final SerialExecutor applier;
     private final Executor background;
     private volatile boolean isClosing;
+    private volatile boolean isClosed;
 
     /**
      * Creates the object; only {@link #open} touches files.
@@ -309,7 +310,14 @@ public final class NodeDatabase {
             state.close();
         } catch (Exception failure) {
             logger.warn("{} [STATE] the database could not be closed cleanly", name, failure);
+        } finally {
+            isClosed = true;
         }
+    }
+
+    /** Returns whether the machine has been closed. A slow command, query or copy delays that beyond the end of its group. */
+    public boolean isClosed() {
+        return isClosed;
     }
 
     /** Returns the index of the database, which is ahead of the log for a while after it was received. */
