@@ -40,6 +40,14 @@ public final class StateMemory implements AutoCloseable {
         private long borrowedBytes() {
             return Math.max(0, bytes.get() - commonBytes);
         }
+
+        /**
+         * Returns what full stores must leave to this kind of table. The deletes that free a store need keys or sessions too, so
+         * the tables must not run out together with the stores. Tables that are small have enough left of their own part.
+         */
+        private long reserveBytes() {
+            return bytes.get() < commonBytes / 2 ? 0 : commonBytes;
+        }
     }
 
     private final String name;
@@ -92,7 +100,8 @@ public final class StateMemory implements AutoCloseable {
 
     /** Returns the current limit for all stores together. */
     public long storeLimitBytes() {
-        return Math.max(minStoreBytes(), maxStoreBytes - borrowedBytes());
+        long reserveBytes = keys.reserveBytes() + sessions.reserveBytes();
+        return Math.max(minStoreBytes(), maxStoreBytes - borrowedBytes() - reserveBytes);
     }
 
     private long minStoreBytes() {

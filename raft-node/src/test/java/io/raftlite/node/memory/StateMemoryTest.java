@@ -71,6 +71,17 @@ class StateMemoryTest {
     }
 
     @Test
+    void stores_that_were_filled_with_keys_and_sessions_leave_some_for_deletes() {
+        group.count(4 << 20, 2 << 20);
+        stores.set(node.storeLimitBytes() + (1 << 20));
+
+        group.count((4 << 20) + 300_000, (2 << 20) + 300_000);
+
+        assertThat(group.hasCapacityForKeys()).isTrue();
+        assertThat(group.hasCapacityForSessions()).isTrue();
+    }
+
+    @Test
     void many_groups_take_memory_from_the_stores() {
         for (int i = 1; i < 200; i++) {
             node.openGroup();
