@@ -63,6 +63,10 @@ final class GroupOpener {
             awaitFreeSlot();
             claim(group, new Running(task, result));
             task.wake();
+            // A task that has run has its result by now. One that got no thread would keep its group busy forever.
+            if (!task.isScheduled() && result.completeExceptionally(new IOException("no thread is available"))) {
+                running.remove(group);
+            }
             result.get(SLOW.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException slow) {
             var unused = result.whenComplete((done, failure) -> onLateResult.accept(group, failure));
