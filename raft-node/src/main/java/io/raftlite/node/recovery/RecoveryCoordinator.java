@@ -130,7 +130,7 @@ public final class RecoveryCoordinator {
         }
         Plan plan = plan(lost);
         // This node may only not know the survivors, so the caller asks another one.
-        boolean hasSurvivor = !ids(plan.survey.reports().stream()).allMatch(plan.lost::contains);
+        boolean hasSurvivor = !ids(plan.survey.reports().stream()).allMatch(id -> plan.lost.contains(id));
         if (!hasSurvivor || !body.flag("confirm", false)) {
             return describe(plan, false);
         }

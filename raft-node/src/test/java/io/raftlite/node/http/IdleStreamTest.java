@@ -90,10 +90,14 @@ class IdleStreamTest {
     private Socket open() throws IOException {
         Socket stream = sockets.createSocket("localhost", port);
         stream.setSoTimeout(60_000);
-        stream.getOutputStream()
-                .write(("GET /api/v1/batches HTTP/1.1\r\nHost: localhost\r\nConnection: upgrade\r\n"
-                                + "Upgrade: raft-lite-batches\r\n\r\n")
-                        .getBytes(StandardCharsets.US_ASCII));
+        String request = """
+                GET /api/v1/batches HTTP/1.1\r
+                Host: localhost\r
+                Connection: upgrade\r
+                Upgrade: raft-lite-batches\r
+                \r
+                """;
+        stream.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         DataInputStream in = new DataInputStream(stream.getInputStream());
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
