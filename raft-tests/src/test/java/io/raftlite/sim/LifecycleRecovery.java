@@ -371,7 +371,10 @@ final class LifecycleRecovery {
                 .findAny()
                 .orElse(null);
         if (leader == null || group.name.equals(Catalog.NAME)) {
-            return leader != null && leader.status.commitIndex() == leader.status.lastIndex();
+            // Until the first configuration after its jump, a recovered log needs the votes of all survivors.
+            return leader != null
+                    && leader.status.configurationIndex() > 0
+                    && leader.status.commitIndex() == leader.status.lastIndex();
         }
         CompletableFuture<Boolean> isDone = workload.write(leader, false);
         run.threads().await(isDone::isDone, 2 * SECOND);
