@@ -82,24 +82,34 @@ final class BackupClient {
         }
     }
 
-    /** Tries one node after the other, until one has sent the whole backup. */
+    /**
+     * Tries one node after the other, until one has sent the whole backup. During an election, it begins again until the timeout;
+     * each node waits a while before it refuses.
+     */
     private void download(StreamingCall.Sink sink) throws IOException {
-        for (URI node : nodes) {
-            try {
-                Optional<NodeResponse> refusal =
-                        new StreamingCall(cluster, node, progress).download("/api/v1/backup", sink);
-                if (refusal.isEmpty()) {
-                    return;
+        long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
+        boolean lacksLeader;
+        do {
+            reasons.clear();
+            lacksLeader = false;
+            for (URI node : nodes) {
+                try {
+                    Optional<NodeResponse> refusal =
+                            new StreamingCall(cluster, node, progress).download("/api/v1/backup", sink);
+                    if (refusal.isEmpty()) {
+                        return;
+                    }
+                    reasons.add(node + ": " + refusal.get().reason());
+                    noteHint(refusal.get().problem());
+                    lacksLeader |= refusal.get().code().equals("no-leader");
+                } catch (HttpFailure failure) {
+                    reasons.add(node + ": " + failure.getMessage());
+                } catch (UncheckedIOException unwritten) {
+                    // Another node would not help.
+                    throw unwritten.getCause();
                 }
-                reasons.add(node + ": " + refusal.get().reason());
-                noteHint(refusal.get().problem());
-            } catch (HttpFailure failure) {
-                reasons.add(node + ": " + failure.getMessage());
-            } catch (UncheckedIOException unwritten) {
-                // Another node would not help.
-                throw unwritten.getCause();
             }
-        }
+        } while (lacksLeader && System.nanoTime() - deadlineNanos < 0);
         throw new Unavailable(
                 "no node could send the backup; nothing was saved: " + String.join("; ", reasons), "unreachable", hint);
     }

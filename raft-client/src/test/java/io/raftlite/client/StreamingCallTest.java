@@ -78,6 +78,22 @@ class StreamingCallTest {
     }
 
     @Test
+    void a_backup_waits_for_an_election() throws IOException {
+        try (FakeNode electing = new FakeNode();
+                RaftClient patient = RaftClient.builder()
+                        .endpoints(List.of(electing.url()))
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            String noLeader = """
+                    {"code":"no-leader","detail":"there was no leader","outcome":"not-applied"}""";
+            electing.on("/api/v1/backup", new FakeNode.Response(503, noLeader), new FakeNode.Response(200, "data"));
+
+            assertThat(patient.admin().backup(new ByteArrayOutputStream()).bytes())
+                    .isEqualTo(4);
+        }
+    }
+
+    @Test
     void a_backup_ends_if_the_node_does_not_work_on_it() {
         assertThatThrownBy(() -> client.admin().backup(new ByteArrayOutputStream()))
                 .hasMessageContaining("no node could send the backup");
