@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -300,13 +301,18 @@ final class ApplyQueue {
      */
     private void serve(Deque<Requests.Open> ready) {
         long term = raft.status().term();
+        long given = givenToApplier;
+        long target = raft.snapshotIndex(given);
+        // Another server may have jumped already, and a later read must not show a lower index for the same state.
+        UnaryOperator<Applied> atTarget = read ->
+                target > given && read.index() == given ? new Applied(read.result(), target, read.term()) : read;
         onApplier(() -> {
             CompletionBatch results = new CompletionBatch();
             List<Long> served = new ArrayList<>();
             while (!ready.isEmpty() && !results.areLarge()) {
                 Requests.Open read = ready.remove();
                 served.add(read.id());
-                runQuery(read, term, results);
+                runQuery(read, term, atTarget, results);
             }
             boolean hasMore = !ready.isEmpty();
             Runnable complete = results.take();
@@ -323,7 +329,7 @@ final class ApplyQueue {
         });
     }
 
-    private void runQuery(Requests.Open read, long term, CompletionBatch results) {
+    private void runQuery(Requests.Open read, long term, UnaryOperator<Applied> atTarget, CompletionBatch results) {
         Requests.ReadTask task = read.task();
         if (task == null) {
             throw new IllegalStateException("broken invariant: a read has a question");
@@ -332,7 +338,7 @@ final class ApplyQueue {
             return;
         }
         try {
-            results.complete(read.future(), task.run(applier, term));
+            results.complete(read.future(), atTarget.apply(task.run(applier, term)));
         } catch (Applier.ApplyFailedException failed) {
             throw failed;
         } catch (RaftException refusal) {
