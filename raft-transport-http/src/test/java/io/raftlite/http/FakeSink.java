@@ -18,6 +18,7 @@ final class FakeSink implements SnapshotSink, SnapshotPuller.Listener {
     final AtomicLong wrongBytes = new AtomicLong();
     volatile long totalBytes;
     volatile long fullAt = Long.MAX_VALUE;
+    volatile long brokenAt = Long.MAX_VALUE;
     private volatile long received;
 
     @Override
@@ -34,6 +35,9 @@ final class FakeSink implements SnapshotSink, SnapshotPuller.Listener {
 
     @Override
     public void write(ByteBuffer bytes) throws IOException {
+        if (received >= brokenAt) {
+            throw new IllegalStateException("broken");
+        }
         if (received >= fullAt) {
             throw new IOException("disk full");
         }

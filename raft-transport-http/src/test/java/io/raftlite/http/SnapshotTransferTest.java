@@ -256,6 +256,15 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void an_unchecked_exception_of_the_sink_ends_the_pull() throws InterruptedException {
+        sink.brokenAt = 1;
+
+        pull();
+
+        assertThat(Await.next(sink.ends)).endsWith("IllegalStateException: broken");
+    }
+
+    @Test
     void a_transfer_keeps_to_the_rate() throws InterruptedException {
         leader.close();
         leader = new TestNode("L");

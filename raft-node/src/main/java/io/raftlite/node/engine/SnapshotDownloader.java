@@ -104,6 +104,9 @@ public final class SnapshotDownloader implements SnapshotFetcher {
                 loop.accept(replica -> replica.snapshotReceived(fetch.from(), fetch.session(), fetch.snapshot()));
             } catch (IOException bad) {
                 SnapshotDownloader.this.failed(fetch, String.valueOf(bad.getMessage()));
+            } catch (RuntimeException | Error unexpected) {
+                failed(unexpected.toString());
+                throw unexpected;
             }
             pull.compareAndSet(this, null);
         }
@@ -115,7 +118,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             try {
                 // An incomplete snapshot must not use disk space when nobody continues it.
                 incoming.abandon();
-            } catch (IOException failure) {
+            } catch (IOException | RuntimeException failure) {
                 logger.warn("{} [SNAPSHOT] could not remove an incomplete snapshot", name, failure);
             }
             SnapshotDownloader.this.failed(fetch, reason);
