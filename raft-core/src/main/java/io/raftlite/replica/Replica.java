@@ -376,10 +376,15 @@ public final class Replica {
 
     /**
      * Makes all members forget the sessions and idempotency keys that have expired, which they do only when they apply an entry.
-     * The entry opens a session that nobody uses, because members of every release know such entries.
+     * The entry opens a session that nobody uses, because members of every release know such entries. If that would evict another
+     * session, the entry is a command of a session that cannot exist, and the future fails with its rejection.
      */
     public void expireSessions(CompletableFuture<Applied> future) {
-        ifAccepted(future, () -> submissions.submit(new Proposal(Entry.Type.REGISTER, ByteBuffer.allocate(0)), future));
+        ByteBuffer empty = ByteBuffer.allocate(0);
+        Proposal entry = queue.usage().sessions() < Sessions.MAX_SESSIONS
+                ? new Proposal(Entry.Type.REGISTER, empty)
+                : new Origin.InSession(EntryId.MAX, 1, 0).proposal(empty);
+        ifAccepted(future, () -> submissions.submit(entry, future));
     }
 
     /**

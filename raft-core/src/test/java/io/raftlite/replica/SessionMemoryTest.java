@@ -163,6 +163,33 @@ class SessionMemoryTest {
     }
 
     @Test
+    void the_expiry_evicts_no_session_of_a_full_table_but_forgets_idle_ones() {
+        TestReplica leader = leader();
+        CompletableFuture<Applied> first = new CompletableFuture<>();
+        leader.replica.register(first);
+        for (int i = 1; i < Sessions.MAX_SESSIONS; i++) {
+            leader.replica.register(new CompletableFuture<>());
+            if (i % 100 == 0) {
+                leader.run();
+            }
+        }
+        leader.run();
+
+        for (int i = 0; i < 2; i++) {
+            leader.replica.expireSessions(new CompletableFuture<>());
+            leader.run();
+        }
+        var command = leader.submit(new Origin.InSession(first.join().index(), 1, 0), "command");
+        leader.run();
+        assertThat(command).isCompleted();
+
+        leader.advance(Duration.ofHours(2));
+        leader.replica.expireSessions(new CompletableFuture<>());
+        leader.run();
+        assertThat(memory.tableBytes).isLessThan(1_000);
+    }
+
+    @Test
     void results_are_held_until_their_snapshot_is_released() {
         Snapshot snapshot = new Applier(new Journal(), Optional.empty(), () -> 0, memory)
                 .capture(new RecentKeys())
