@@ -99,10 +99,7 @@ public final class DiskBudget {
     public static boolean isFullDisk(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
-            // SQLite has its own message.
-            if (cause instanceof DiskFullException
-                    || DiskSpace.indicatesFull(cause)
-                    || String.valueOf(cause.getMessage()).contains("disk is full")) {
+            if (cause instanceof DiskFullException || DiskSpace.indicatesFull(cause)) {
                 return true;
             }
         }

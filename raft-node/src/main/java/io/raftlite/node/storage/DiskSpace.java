@@ -80,7 +80,9 @@ final class DiskSpace {
         return message.contains(FullDeviceMessage.TEXT)
                 || lower.contains("no space left")
                 || lower.contains("not enough space on the disk")
-                || lower.contains("quota exceeded");
+                || lower.contains("quota exceeded")
+                // SQLite has its own message.
+                || lower.contains("database or disk is full");
     }
 
     /**
