@@ -113,7 +113,8 @@ final class TrustedConnections {
 
     private void prune() {
         connections.removeIf(connection -> !connection.isOpen.getAsBoolean());
-        pruneSize = Math.max(MIN_PRUNE_SIZE, 2 * connections.size());
+        // A closed connection keeps all its memory until it is pruned, and no limit on connections counts it.
+        pruneSize = Math.max(MIN_PRUNE_SIZE, connections.size() + connections.size() / 4);
     }
 
     /** Changes the trusted CAs. If one was removed, closes the connections that relied on it. */

@@ -34,10 +34,11 @@ public final class ConnectionLimit {
     /** Half of the watches that a node serves, which are requests too. */
     private static final int MAX_REQUESTS_PER_CLIENT = 5_000;
 
-    private static final ConnectionLimit PROCESS =
-            new ConnectionLimit(Math.min(fitting(), Math.max(1, openFiles() / 5 * 2)));
+    private static final int FILE_LIMIT = Math.max(1, openFiles() / 5 * 2);
+    private static final ConnectionLimit PROCESS = new ConnectionLimit((int) Math.min(
+            Math.min(MAX_CONNECTIONS, FILE_LIMIT), MemoryPlan.ofProcess().connections()));
 
-    private final int limit;
+    private volatile int limit;
     private final AtomicInteger open = new AtomicInteger();
     private final Map<String, Integer> addresses = new ConcurrentHashMap<>();
     private final AtomicBoolean isReported = new AtomicBoolean();
@@ -45,7 +46,11 @@ public final class ConnectionLimit {
 
     ConnectionLimit(int limit) {
         this.limit = limit;
-        this.requests = new PerClientLimit(Math.max(1, Math.min(MAX_REQUESTS_PER_CLIENT, limit / 2)));
+        this.requests = new PerClientLimit(perClient(limit));
+    }
+
+    private static int perClient(int limit) {
+        return Math.max(1, Math.min(MAX_REQUESTS_PER_CLIENT, limit / 2));
     }
 
     /**
@@ -56,8 +61,10 @@ public final class ConnectionLimit {
         return PROCESS;
     }
 
-    private static int fitting() {
-        return (int) Math.min(MAX_CONNECTIONS, MemoryPlan.ofProcess().connections());
+    /** Lowers the limit to the connections with TLS that fit into the heap. Call it before a port accepts the first one. */
+    synchronized void fitTls(MemoryPlan plan) {
+        limit = (int) Math.min(limit, plan.tlsConnections());
+        requests.setLimit(perClient(limit));
     }
 
     private static int openFiles() {
@@ -114,7 +121,7 @@ public final class ConnectionLimit {
             logger.warn(
                     "refuses clients: too many are connected limit={}, from {}",
                     limit,
-                    limit == fitting() ? "the size of the heap" : "\"ulimit -n\"");
+                    limit < FILE_LIMIT ? "the size of the heap" : "\"ulimit -n\"");
         }
         return true;
     }

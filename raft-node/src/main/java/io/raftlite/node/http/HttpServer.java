@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.EncryptedOnly;
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.tls.Tls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
@@ -113,6 +114,9 @@ public final class HttpServer implements AutoCloseable {
 
     /** Starts to listen, by TLS if there are certificates. */
     public static HttpServer start(Settings settings, HttpHandler handler) throws IOException {
+        if (settings.tls.isPresent()) {
+            ConnectionLimit.ofProcess().fitTls(MemoryPlan.ofProcess());
+        }
         // Clients are refused beyond the same limit, so an idle connection is closed before that.
         int limit = ConnectionLimit.ofProcess().limit();
         return start(

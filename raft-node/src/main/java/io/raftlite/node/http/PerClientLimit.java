@@ -5,10 +5,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Limits what each client with a token has open at this node, so that one cannot starve the others. Thread-safe. */
 public final class PerClientLimit {
-    private final int limit;
+    private volatile int limit;
     private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
     public PerClientLimit(int limit) {
+        this.limit = limit;
+    }
+
+    void setLimit(int limit) {
         this.limit = limit;
     }
 

@@ -6,8 +6,8 @@ import java.lang.management.MemoryType;
 import java.util.Optional;
 
 /**
- * Divides the heap, so that all limits of a node can be reached at once. No other class of a node derives a limit from the size of
- * the heap.
+ * Divides the heap, so that all limits of a node can be reached at once. All memory that a node holds is limited here. The transport
+ * derives one more limit from the size of the heap, for a string in a peer's JSON; {@link #headroomBytes} accounts for it.
  *
  * <pre>
  *   | program | headroom | stores | the rest, in 64ths for the parts |
@@ -27,6 +27,10 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
     static final long GROUP_BYTES = 56 << 10;
 
     private static final long CONNECTION_BYTES = 3 << 10;
+
+    /** A connection with TLS takes 9 KiB when it is idle, 10 KiB with a client certificate, and 15 KiB during its handshake. */
+    private static final long TLS_CONNECTION_BYTES = 16 << 10;
+
     private static final long NOT_FOR_STORES_BYTES = 24 << 20;
     private static final int SHARES = 64;
     private static final MemoryPlan OF_PROCESS = measure();
@@ -98,7 +102,10 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
         return Math.max(old / 3, old / 10 * 7 - NOT_FOR_STORES_BYTES);
     }
 
-    /** Returns what no limit may use: it is for the garbage collector, and for short-lived copies of bodies and values. */
+    /**
+     * Returns what no limit may use: it is for the garbage collector, and for short-lived copies of bodies and values. The
+     * longest string in a peer's JSON has a quarter of this size, so that its copies fit while it is parsed.
+     */
     long headroomBytes() {
         return heapBytes / 8;
     }
@@ -114,6 +121,11 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
     /** Returns how many connections of clients fit. */
     public long connections() {
         return bytes(Part.CONNECTIONS) / CONNECTION_BYTES;
+    }
+
+    /** Returns how many connections of clients fit if they use TLS. */
+    public long tlsConnections() {
+        return bytes(Part.CONNECTIONS) / TLS_CONNECTION_BYTES;
     }
 
     /**

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.store.OneNode;
 import io.undertow.Undertow;
 import java.io.IOException;
@@ -84,6 +85,27 @@ class ConnectionLimitTest {
     void a_client_leaves_half_of_the_connections_to_others() {
         assertThat(new ConnectionLimit(120).requests().limit()).isEqualTo(60);
         assertThat(new ConnectionLimit(100_000).requests().limit()).isEqualTo(5_000);
+    }
+
+    @Test
+    void connections_with_tls_fit_into_their_part_of_the_heap() {
+        MemoryPlan plan = new MemoryPlan(128 << 20, 128 << 20);
+        ConnectionLimit connections = new ConnectionLimit((int) plan.connections());
+        long handshakeBytes = 15_000;
+
+        connections.fitTls(plan);
+
+        assertThat(connections.limit() * handshakeBytes).isBetween(1L << 20, plan.bytes(MemoryPlan.Part.CONNECTIONS));
+        assertThat(connections.requests().limit()).isEqualTo(connections.limit() / 2);
+    }
+
+    @Test
+    void tls_does_not_raise_the_limit_that_the_open_files_set() {
+        ConnectionLimit connections = new ConnectionLimit(100);
+
+        connections.fitTls(new MemoryPlan(1 << 30, 1 << 30));
+
+        assertThat(connections.limit()).isEqualTo(100);
     }
 
     @Test

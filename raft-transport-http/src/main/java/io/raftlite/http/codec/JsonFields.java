@@ -31,7 +31,10 @@ public final class JsonFields {
     private static final int MAX_FIELDS = 256;
 
     private static final int MAX_NAME_LENGTH = 256;
-    /** A program may allow commands above 1 MiB, so the limit grows with the heap. */
+    /**
+     * A program may allow commands above 1 MiB, so the limit grows with the heap. Parsing copies a string up to four times, and a
+     * node leaves an eighth of its heap for such copies.
+     */
     private static final long MAX_STRING_BYTES =
             Math.max(2 << 20, Runtime.getRuntime().maxMemory() / 32);
 
