@@ -1,5 +1,8 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.catalog.Catalog;
+import java.nio.file.Files;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
@@ -146,7 +149,9 @@ final class GroupsRecovery {
         StagedPlan.read(directory).orders().stream()
                 .filter(earlier -> !orders.containsKey(earlier.group()))
                 .forEach(staged::add);
-        new StagedPlan(lost, survivors, staged).write(directory);
+        // Only another survivor or a catalog can know of a move or a delete that a copy has missed.
+        boolean hasWitness = survivors.size() > 1 || Files.exists(GroupsDirectory.of(directory, Catalog.NAME));
+        new StagedPlan(lost, hasWitness ? survivors : new TreeSet<>(), staged).write(directory);
         DirectoryRecovery.keepOwner(directory);
         var unused = groups.forEach(
                 (group, data) -> {
