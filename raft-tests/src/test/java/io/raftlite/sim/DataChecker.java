@@ -55,7 +55,7 @@ final class DataChecker {
             earlier.add(new Application(step, log));
         }
         boolean isUndecided = group.isCutOff || (isOwn ? !copy.isCurrent() : group.isRecovered());
-        if (host.isLost() || (isUndecided && log == group.log(group.firstLog()))) {
+        if (host.isLost() || (isOwn && copy.isLost()) || (isUndecided && log == group.log(group.firstLog()))) {
             // The recovery may keep this write, or not. A lost node that has come back may also lead a group that had
             // no log yet.
             group.possibleStates.add(step.after());

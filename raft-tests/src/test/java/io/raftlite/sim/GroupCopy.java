@@ -75,6 +75,10 @@ final class GroupCopy {
         return state == State.KEPT;
     }
 
+    boolean isLost() {
+        return state == State.LOST;
+    }
+
     boolean isDestroyed() {
         return state == State.WIPED || state == State.LOST;
     }

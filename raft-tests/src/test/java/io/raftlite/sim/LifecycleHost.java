@@ -141,6 +141,7 @@ final class LifecycleHost implements SimMachine {
                 || volume.hasFailed()
                 || wasCalledWiped
                 || isLost
+                || copies.values().stream().anyMatch(GroupCopy::isLost)
                 || copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog());
     }
 
@@ -254,13 +255,16 @@ final class LifecycleHost implements SimMachine {
     /** Starts a lost machine with its old data, unless another one has its id by now. */
     void returnFromLoss() {
         GroupCopy own = copy(run.checker().root().name);
-        if (isLost && (own == null || (own.durableIndex == 0 && (own.isCurrent() || contact == null)))) {
-            // Without entries, it joins like a new node, so the checker must follow it.
-            install(contact, 0);
-            return;
-        }
         run.count(LifecycleSituation.LOST_NODE_RETURNED, isLost);
         hasReturned = isLost;
+        if (isLost && (own == null || (own.durableIndex == 0 && (own.isCurrent() || contact == null)))) {
+            // Without entries, it joins like a new node, so the checker must follow it. Its copies with entries stay lost.
+            isLost = false;
+            isInstalled = true;
+            copies.values().stream()
+                    .filter(copy -> copy.durableIndex == 0)
+                    .forEach(copy -> copy.state = GroupCopy.State.KEPT);
+        }
         startIn(0);
     }
 
