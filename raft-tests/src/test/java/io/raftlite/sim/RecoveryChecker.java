@@ -79,7 +79,7 @@ final class RecoveryChecker {
     /** After a restart, a copy with only the id of its log does not know that as committed, and counts as empty. */
     private static boolean hasMoreThanId(GroupCopy copy) {
         long durableIndex = copy.status.durableIndex();
-        return durableIndex > copy.status.firstIndex() || durableIndex > copy.status.configurationIndex();
+        return durableIndex > copy.lastIndexBeforeId || durableIndex > copy.status.configurationIndex();
     }
 
     private static boolean hasMissedMove(GroupCopy copy) {
