@@ -64,6 +64,9 @@ public final class AdmissionFilter implements HttpHandler {
         } else if (inFlight.get() >= MAX_IN_FLIGHT) {
             ResponseWriter.send(
                     exchange, Problem.OVERLOADED.response(MAX_IN_FLIGHT + " requests are open already", context));
+        } else if (ConnectionLimit.lacksMemory(exchange) && !HEALTH.contains(exchange.getRelativePath())) {
+            ResponseWriter.send(
+                    exchange, Problem.OVERLOADED.response("the open requests have used up their memory", context));
         } else if (isOneStreamTooMany(exchange)) {
             ResponseWriter.send(
                     exchange, Problem.OVERLOADED.response("this connection has too many requests open", context));

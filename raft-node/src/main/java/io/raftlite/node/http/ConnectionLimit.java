@@ -1,9 +1,12 @@
 package io.raftlite.node.http;
 
 import io.raftlite.node.memory.MemoryPlan;
+import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
+import io.undertow.util.HeaderValues;
+import io.undertow.util.Protocols;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +14,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
 
 /**
  * Limits the connections of clients, so that enough file descriptors ({@code ulimit -n}) are left for peers and data
@@ -24,6 +29,7 @@ public final class ConnectionLimit {
     private static final Logger logger = LoggerFactory.getLogger(ConnectionLimit.class);
     private static final AttachmentKey<Boolean> IS_COUNTED = AttachmentKey.create(Boolean.class);
 
+    private static final AttachmentKey<Boolean> LACKS_MEMORY = AttachmentKey.create(Boolean.class);
     private static final Path LIMITS = Path.of("/proc/self/limits");
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files\\s+(\\d{1,9})\\s");
     /** Java's default limit of open files, for systems without {@code /proc}. */
@@ -33,6 +39,11 @@ public final class ConnectionLimit {
 
     /** Half of the watches that a node serves, which are requests too. */
     private static final int MAX_REQUESTS_PER_CLIENT = 5_000;
+
+    private static final int ORDINARY_HEAD_BYTES = 1 << 10;
+
+    /** For a few requests while idle connections have all the memory, and as much again for those that are being refused. */
+    private static final int SPARE_BYTES = 256 << 10;
 
     private static final int FILE_LIMIT = Math.max(1, openFiles() / 5 * 2);
     private static final ConnectionLimit PROCESS = new ConnectionLimit((int) Math.min(
@@ -44,7 +55,18 @@ public final class ConnectionLimit {
     private final AtomicBoolean isReported = new AtomicBoolean();
     private final PerClientLimit requests;
 
+    private final long heapBytes;
+    private volatile long connectionBytes = MemoryPlan.CONNECTION_BYTES;
+
+    /** What the open requests take beyond the memory of their connections, without their bodies. */
+    private final AtomicLong requestBytes = new AtomicLong();
+
     ConnectionLimit(int limit) {
+        this(limit, MemoryPlan.ofProcess().bytes(MemoryPlan.Part.CONNECTIONS));
+    }
+
+    ConnectionLimit(int limit, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.limit = limit;
         this.requests = new PerClientLimit(perClient(limit));
     }
@@ -62,8 +84,9 @@ public final class ConnectionLimit {
     }
 
     /** Lowers the limit to the connections with TLS that fit into the heap. Call it before a port accepts the first one. */
-    synchronized void fitTls(MemoryPlan plan) {
-        limit = (int) Math.min(limit, plan.tlsConnections());
+    synchronized void fitTls() {
+        connectionBytes = MemoryPlan.TLS_CONNECTION_BYTES;
+        limit = (int) Math.min(limit, heapBytes / connectionBytes);
         requests.setLimit(perClient(limit));
     }
 
@@ -87,7 +110,55 @@ public final class ConnectionLimit {
 
     /** Returns whether the next client would be refused. */
     public boolean areFull() {
-        return open.get() >= limit;
+        return !fits(open.get() + 1);
+    }
+
+    private boolean fits(int count) {
+        return count <= limit && count * connectionBytes + requestBytes.get() <= heapBytes + SPARE_BYTES;
+    }
+
+    /**
+     * Returns a handler that counts the memory of each request before {@code next} gets it. Requests get what the connections leave,
+     * but at most half, so that other clients can still connect.
+     */
+    HttpHandler counting(HttpHandler next) {
+        return exchange -> {
+            long bytes = extraBytes(exchange);
+            if (bytes > 0) {
+                long maxBytes = Math.min(heapBytes / 2, heapBytes - open.get() * connectionBytes + SPARE_BYTES);
+                long excessBytes = requestBytes.addAndGet(bytes) - maxBytes;
+                if (excessBytes > SPARE_BYTES) {
+                    // A refused request keeps its memory until the client has sent its body and read the response.
+                    requestBytes.addAndGet(-bytes);
+                    // With HTTP/2, this resets only the stream.
+                    IoUtils.safeClose(exchange.getConnection());
+                    return;
+                }
+                Exchanges.whenComplete(exchange, () -> requestBytes.addAndGet(-bytes));
+                exchange.putAttachment(LACKS_MEMORY, excessBytes > 0);
+            }
+            next.handleRequest(exchange);
+        };
+    }
+
+    /** Returns whether a request must be refused, because the open ones have used up their memory. */
+    static boolean lacksMemory(HttpServerExchange exchange) {
+        return Boolean.TRUE.equals(exchange.getAttachment(LACKS_MEMORY));
+    }
+
+    /** Returns the heap that a request takes beyond what its connection is counted with, without its body. */
+    private static long extraBytes(HttpServerExchange exchange) {
+        // The target is kept both as it was sent and decoded.
+        long headBytes = 2L
+                * (exchange.getRequestURI().length() + exchange.getQueryString().length());
+        for (HeaderValues values : exchange.getRequestHeaders()) {
+            headBytes += values.getHeaderName().length();
+            for (String value : values) {
+                headBytes += value.length();
+            }
+        }
+        boolean isStream = exchange.getProtocol().equals(Protocols.HTTP_2_0);
+        return Math.max(0, headBytes - ORDINARY_HEAD_BYTES) + (isStream ? MemoryPlan.CONNECTION_BYTES : 0);
     }
 
     /** Returns the number of open connections. */
@@ -114,7 +185,7 @@ public final class ConnectionLimit {
             addresses.computeIfPresent(address, (known, its) -> its == 1 ? null : its - 1);
             closed();
         });
-        if (count <= limit) {
+        if (fits(count)) {
             return false;
         }
         if (isReported.compareAndSet(false, true)) {

@@ -1,7 +1,6 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.EncryptedOnly;
-import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.tls.Tls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
@@ -115,13 +114,13 @@ public final class HttpServer implements AutoCloseable {
     /** Starts to listen, by TLS if there are certificates. */
     public static HttpServer start(Settings settings, HttpHandler handler) throws IOException {
         if (settings.tls.isPresent()) {
-            ConnectionLimit.ofProcess().fitTls(MemoryPlan.ofProcess());
+            ConnectionLimit.ofProcess().fitTls();
         }
         // Clients are refused beyond the same limit, so an idle connection is closed before that.
         int limit = ConnectionLimit.ofProcess().limit();
         return start(
                 settings,
-                handler,
+                ConnectionLimit.ofProcess().counting(handler),
                 new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT, Duration.ofMillis(IDLE_MILLIS)));
     }
 

@@ -26,10 +26,11 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
     /** The heap of an idle group with an empty store that has served a request. */
     static final long GROUP_BYTES = 56 << 10;
 
-    private static final long CONNECTION_BYTES = 3 << 10;
+    /** The heap of a connection with one ordinary request. Each request of HTTP/2 takes as much. */
+    public static final long CONNECTION_BYTES = 3 << 10;
 
     /** A connection with TLS takes 9 KiB when it is idle, 10 KiB with a client certificate, and 15 KiB during its handshake. */
-    private static final long TLS_CONNECTION_BYTES = 16 << 10;
+    public static final long TLS_CONNECTION_BYTES = 16 << 10;
 
     private static final long NOT_FOR_STORES_BYTES = 24 << 20;
     private static final int SHARES = 64;
@@ -121,11 +122,6 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
     /** Returns how many connections of clients fit. */
     public long connections() {
         return bytes(Part.CONNECTIONS) / CONNECTION_BYTES;
-    }
-
-    /** Returns how many connections of clients fit if they use TLS. */
-    public long tlsConnections() {
-        return bytes(Part.CONNECTIONS) / TLS_CONNECTION_BYTES;
     }
 
     /**

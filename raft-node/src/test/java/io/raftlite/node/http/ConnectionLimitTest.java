@@ -90,10 +90,11 @@ class ConnectionLimitTest {
     @Test
     void connections_with_tls_fit_into_their_part_of_the_heap() {
         MemoryPlan plan = new MemoryPlan(128 << 20, 128 << 20);
-        ConnectionLimit connections = new ConnectionLimit((int) plan.connections());
+        ConnectionLimit connections =
+                new ConnectionLimit((int) plan.connections(), plan.bytes(MemoryPlan.Part.CONNECTIONS));
         long handshakeBytes = 15_000;
 
-        connections.fitTls(plan);
+        connections.fitTls();
 
         assertThat(connections.limit() * handshakeBytes).isBetween(1L << 20, plan.bytes(MemoryPlan.Part.CONNECTIONS));
         assertThat(connections.requests().limit()).isEqualTo(connections.limit() / 2);
@@ -101,9 +102,9 @@ class ConnectionLimitTest {
 
     @Test
     void tls_does_not_raise_the_limit_that_the_open_files_set() {
-        ConnectionLimit connections = new ConnectionLimit(100);
+        ConnectionLimit connections = new ConnectionLimit(100, 1 << 30);
 
-        connections.fitTls(new MemoryPlan(1 << 30, 1 << 30));
+        connections.fitTls();
 
         assertThat(connections.limit()).isEqualTo(100);
     }

@@ -2,6 +2,7 @@ package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.store.OneNode;
 import io.undertow.server.HttpHandler;
 import io.undertow.util.SameThreadExecutor;
@@ -11,6 +12,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +22,9 @@ import org.junit.jupiter.api.Test;
 /** The frames are those of RFC 9113, 4.1 "Frame Format", because a library would keep to the limit by itself. */
 class Http2StreamsTest {
     private static final int HEADERS = 1;
+    private static final int RESET = 3;
     private static final int SETTINGS = 4;
+    private static final int END_OF_HEADERS = 4;
     private static final int END_OF_HEADERS_AND_STREAM = 5;
 
     /** {@code GET http://localhost/} in HPACK. */
@@ -35,44 +40,76 @@ class Http2StreamsTest {
         out.write(payload);
     }
 
-    private static int firstStreamWithResponse(DataInputStream in) throws IOException {
+    private static int firstStreamWith(int type, DataInputStream in) throws IOException {
         while (true) {
             int lengthAndType = in.readInt();
             in.readByte();
             int stream = in.readInt();
             in.skipNBytes(lengthAndType >>> 8);
-            if ((lengthAndType & 0xFF) == HEADERS) {
+            if ((lengthAndType & 0xFF) == type) {
                 return stream;
             }
         }
     }
 
     @Test
-    @SuppressWarnings("try") // The server works by being open.
     void a_connection_cannot_have_more_requests_open_than_the_limit() throws Exception {
+        assertAdmits(2 * HttpServer.MAX_HTTP2_STREAMS, new ConnectionLimit(100), REQUEST);
+    }
+
+    @Test
+    void requests_take_half_of_the_memory_for_connections_at_most() throws Exception {
+        assertAdmits(10, new ConnectionLimit(100, 20 * MemoryPlan.CONNECTION_BYTES), REQUEST);
+    }
+
+    @Test
+    void long_headers_count_too() throws Exception {
+        // A header "x" with 127 + 63 * 128 bytes.
+        byte[] header = {0, 1, 'x', 127, (byte) 0x80, 63};
+        ByteBuffer request = ByteBuffer.allocate(REQUEST.length + header.length + 8_191);
+        request.put(REQUEST).put(header).put("x".repeat(8_191).getBytes(StandardCharsets.US_ASCII));
+        byte[] bytes = new byte[request.capacity()];
+        request.flip().get(bytes);
+
+        assertAdmits(2, new ConnectionLimit(100, 20 * MemoryPlan.CONNECTION_BYTES), bytes);
+    }
+
+    @Test
+    void requests_are_reset_when_many_refused_ones_wait_for_their_bodies() throws Exception {
+        assertThat(firstStreamWith(RESET, 200, END_OF_HEADERS, new ConnectionLimit(100, 60 << 10), REQUEST))
+                .isBetween(2 * 50, 2 * 150);
+    }
+
+    private static void assertAdmits(int limit, ConnectionLimit connections, byte[] request) throws Exception {
+        assertThat(firstStreamWith(HEADERS, limit + 1, END_OF_HEADERS_AND_STREAM, connections, request))
+                .isEqualTo(2 * limit + 1);
+    }
+
+    /** Sends {@code count} requests, and returns the first stream that gets a frame of this type. */
+    @SuppressWarnings("try") // The server works by being open.
+    private static int firstStreamWith(int type, int count, int flags, ConnectionLimit connections, byte[] request)
+            throws Exception {
         int port = OneNode.freePort();
         URI address = URI.create("http://localhost:" + port);
         HttpHandler neverResponds = new AdmissionFilter(
                 new CrossSiteFilter(address, "localhost", List.of()),
-                new ConnectionLimit(100),
+                connections,
                 new FixedContext(),
                 exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {}));
-        int limit = 2 * HttpServer.MAX_HTTP2_STREAMS;
         try (HttpServer server = HttpServer.start(
                         new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
-                        neverResponds);
+                        connections.counting(neverResponds));
                 Socket socket = new Socket("localhost", port)) {
             socket.setSoTimeout(60_000);
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
             out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
             write(out, SETTINGS, 0, 0, new byte[0]);
-            for (int i = 0; i <= limit; i++) {
-                write(out, HEADERS, END_OF_HEADERS_AND_STREAM, 2 * i + 1, REQUEST);
+            for (int i = 0; i < count; i++) {
+                write(out, HEADERS, flags, 2 * i + 1, request);
             }
             out.flush();
 
-            assertThat(firstStreamWithResponse(new DataInputStream(socket.getInputStream())))
-                    .isEqualTo(2 * limit + 1);
+            return firstStreamWith(type, new DataInputStream(socket.getInputStream()));
         }
     }
 }
