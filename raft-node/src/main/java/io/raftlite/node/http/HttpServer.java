@@ -44,6 +44,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int RESERVED_CONNECTIONS = 64;
 
     private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_HEADERS = 64;
     private static final int MAX_PARAMETERS = 32;
     private static final int MAX_HEADER_BYTES = 16 << 10;
@@ -120,7 +121,7 @@ public final class HttpServer implements AutoCloseable {
         int limit = ConnectionLimit.ofProcess().limit();
         return start(
                 settings,
-                ConnectionLimit.ofProcess().counting(handler),
+                ConnectionLimit.ofProcess().counting(handler, DRAIN_TIMEOUT),
                 new IdleConnectionCloser(limit, FIRST_REQUEST_TIMEOUT, Duration.ofMillis(IDLE_MILLIS)));
     }
 

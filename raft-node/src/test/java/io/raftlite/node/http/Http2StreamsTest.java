@@ -17,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The frames are those of RFC 9113, 4.1 "Frame Format", because a library would keep to the limit by itself. */
@@ -80,6 +82,38 @@ class Http2StreamsTest {
                 .isBetween(2 * 50, 2 * 150);
     }
 
+    @Test
+    @SuppressWarnings("try") // The server works by being open.
+    void a_request_ends_if_its_client_leaves_after_the_response_and_before_the_body() throws Exception {
+        int port = OneNode.freePort();
+        CountDownLatch ended = new CountDownLatch(1);
+        HttpHandler refuses = exchange -> {
+            Exchanges.whenComplete(exchange, ended::countDown);
+            exchange.setStatusCode(401).getResponseSender().send("no");
+        };
+        try (HttpServer server = HttpServer.start(
+                new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
+                new ConnectionLimit(100).counting(refuses, Duration.ofMillis(500)))) {
+            try (Socket socket = new Socket("localhost", port)) {
+                send(socket, 1, END_OF_HEADERS, REQUEST);
+                firstStreamWith(HEADERS, new DataInputStream(socket.getInputStream()));
+            }
+
+            assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    private static void send(Socket socket, int count, int flags, byte[] request) throws IOException {
+        socket.setSoTimeout(60_000);
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+        out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+        write(out, SETTINGS, 0, 0, new byte[0]);
+        for (int i = 0; i < count; i++) {
+            write(out, HEADERS, flags, 2 * i + 1, request);
+        }
+        out.flush();
+    }
+
     private static void assertAdmits(int limit, ConnectionLimit connections, byte[] request) throws Exception {
         assertThat(firstStreamWith(HEADERS, limit + 1, END_OF_HEADERS_AND_STREAM, connections, request))
                 .isEqualTo(2 * limit + 1);
@@ -98,16 +132,9 @@ class Http2StreamsTest {
                 exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {}));
         try (HttpServer server = HttpServer.start(
                         new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
-                        connections.counting(neverResponds));
+                        connections.counting(neverResponds, Duration.ofMinutes(1)));
                 Socket socket = new Socket("localhost", port)) {
-            socket.setSoTimeout(60_000);
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-            out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
-            write(out, SETTINGS, 0, 0, new byte[0]);
-            for (int i = 0; i < count; i++) {
-                write(out, HEADERS, flags, 2 * i + 1, request);
-            }
-            out.flush();
+            send(socket, count, flags, request);
 
             return firstStreamWith(type, new DataInputStream(socket.getInputStream()));
         }
