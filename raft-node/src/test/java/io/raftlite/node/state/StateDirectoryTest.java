@@ -6,8 +6,12 @@ import io.raftlite.replica.DatabaseStore.Replacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class StateDirectoryTest {
@@ -42,6 +46,22 @@ class StateDirectoryTest {
 
         assertThat(directory.current().toFile().list()).containsExactly("new");
         assertThat(unfinished).doesNotExist();
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_start_fsyncs_directories_that_an_earlier_start_has_only_created(@TempDir Path other) throws IOException {
+        Path events = other.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            directory.recover();
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .map(event -> Path.of(event.getString("path")).normalize())
+                .contains(data, data.resolve(StateDirectory.NAME));
     }
 
     @Test
