@@ -258,7 +258,8 @@ final class LifecycleHost implements SimMachine {
         run.count(LifecycleSituation.LOST_NODE_RETURNED, isLost);
         hasReturned = isLost;
         if (isLost && (own == null || (own.durableIndex == 0 && (own.isCurrent() || contact == null)))) {
-            // Without entries, it joins like a new node, so the checker must follow it. Its copies with entries stay lost.
+            // Without entries, it joins like a new node, so the checker must follow it. Its copies with entries stay
+            // lost.
             isLost = false;
             isInstalled = true;
             copies.values().stream()

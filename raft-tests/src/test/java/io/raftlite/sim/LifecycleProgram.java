@@ -184,7 +184,9 @@ final class LifecycleProgram {
         for (Map.Entry<String, RaftNode> group : groups.entrySet()) {
             RaftNode node = group.getValue();
             GroupCopy copy = host.copy(group.getKey());
-            if (copy != null && copy.isLost() && copy.incarnation == NodeInternals.data(node).incarnation()) {
+            if (copy != null
+                    && copy.isLost()
+                    && copy.incarnation == NodeInternals.data(node).incarnation()) {
                 continue;
             }
             if (node.isStopping()) {

@@ -73,6 +73,11 @@ public final class BodyReader {
             IoUtils.safeClose(exchange.getConnection());
             return;
         }
+        // The deadline would keep an exchange in memory that has ended without a read.
+        exchange.addExchangeCompleteListener((ended, next) -> {
+            end();
+            next.proceed();
+        });
         channel.getReadSetter().set(this::readLater);
         channel.resumeReads();
     }

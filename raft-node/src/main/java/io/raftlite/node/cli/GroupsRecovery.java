@@ -1,12 +1,10 @@
 package io.raftlite.node.cli;
 
-import io.raftlite.node.storage.GroupsDirectory;
-import io.raftlite.node.catalog.Catalog;
-import java.nio.file.Files;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.recovery.GroupDecision;
 import io.raftlite.node.recovery.GroupDecision.Outcome;
@@ -15,10 +13,12 @@ import io.raftlite.node.recovery.RecoveryPlanner;
 import io.raftlite.node.recovery.StagedPlan;
 import io.raftlite.node.recovery.SurvivorReport;
 import io.raftlite.node.storage.DirectoryRecovery;
+import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.OfflineGroups;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

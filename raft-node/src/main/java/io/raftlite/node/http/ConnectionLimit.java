@@ -1,21 +1,18 @@
 package io.raftlite.node.http;
 
 import io.raftlite.node.memory.MemoryPlan;
-import io.undertow.server.Connectors;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Protocols;
-import io.undertow.util.WorkerUtils;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +21,6 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.IoUtils;
-import org.xnio.XnioExecutor;
 
 /**
  * Limits the connections of clients, so that enough file descriptors ({@code ulimit -n}) are left for peers and data
@@ -126,7 +122,7 @@ public final class ConnectionLimit {
      * Returns a handler that counts the memory of each request before {@code next} gets it. Requests get what the connections leave,
      * but at most half, so that other clients can still connect.
      *
-     * @param drainTimeout how long a request of HTTP/2 may take to send its body after it has got its response
+     * @param drainTimeout see {@link AbandonedStreamTimer}
      */
     HttpHandler counting(HttpHandler next, Duration drainTimeout) {
         return exchange -> {
@@ -143,27 +139,12 @@ public final class ConnectionLimit {
                 }
                 Exchanges.whenComplete(exchange, () -> requestBytes.addAndGet(-bytes));
                 exchange.putAttachment(LACKS_MEMORY, excessBytes > 0);
-                if (isStream(exchange) && !exchange.isRequestComplete()) {
-                    exchange.addResponseCommitListener(responded -> limitDraining(exchange, drainTimeout));
+                if (isStream(exchange)) {
+                    AbandonedStreamTimer.start(exchange, drainTimeout);
                 }
             }
             next.handleRequest(exchange);
         };
-    }
-
-    /** Undertow never completes a stream that is cut while it discards the body, so all that counts the request would keep it. */
-    private static void limitDraining(HttpServerExchange exchange, Duration timeout) {
-        if (exchange.isRequestComplete()) {
-            return;
-        }
-        Runnable reset = () -> {
-            IoUtils.safeClose(exchange.getConnection());
-            Connectors.terminateRequest(exchange);
-            Connectors.terminateResponse(exchange);
-        };
-        XnioExecutor.Key deadline =
-                WorkerUtils.executeAfter(exchange.getIoThread(), reset, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        Exchanges.whenComplete(exchange, deadline::remove);
     }
 
     private static boolean isStream(HttpServerExchange exchange) {

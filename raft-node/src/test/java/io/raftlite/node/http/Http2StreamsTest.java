@@ -2,6 +2,8 @@ package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.http.BodyReader;
+import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.store.OneNode;
 import io.undertow.server.HttpHandler;
@@ -20,12 +22,15 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The frames are those of RFC 9113, 4.1 "Frame Format", because a library would keep to the limit by itself. */
 class Http2StreamsTest {
     private static final int HEADERS = 1;
     private static final int RESET = 3;
     private static final int SETTINGS = 4;
+    private static final int CANCEL = 8;
     private static final int END_OF_HEADERS = 4;
     private static final int END_OF_HEADERS_AND_STREAM = 5;
 
@@ -101,6 +106,53 @@ class Http2StreamsTest {
 
             assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    private enum Ending {
+        CLOSE,
+        RESET,
+        SILENCE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @SuppressWarnings("try") // The server works by being open.
+    void a_request_ends_if_its_body_never_comes(Ending ending) throws Exception {
+        int port = OneNode.freePort();
+        CountDownLatch begun = new CountDownLatch(1);
+        CountDownLatch ended = new CountDownLatch(1);
+        HttpHandler reads = exchange -> {
+            Exchanges.whenComplete(exchange, ended::countDown);
+            new BodyReader(exchange, 100, new ByteBudget(1 << 20).open(), new IgnoredBody())
+                    .read(ending == Ending.SILENCE ? 1 : 600);
+            begun.countDown();
+        };
+        try (HttpServer server = HttpServer.start(
+                        new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
+                        new ConnectionLimit(100).counting(reads, Duration.ofMillis(500)));
+                Socket socket = new Socket("localhost", port)) {
+            send(socket, 1, END_OF_HEADERS, REQUEST);
+            begun.await();
+
+            if (ending == Ending.CLOSE) {
+                socket.close();
+            } else if (ending == Ending.RESET) {
+                write(new DataOutputStream(socket.getOutputStream()), RESET, 0, 1, new byte[] {0, 0, 0, CANCEL});
+            }
+
+            assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    private static final class IgnoredBody implements BodyReader.Sink {
+        @Override
+        public void body(byte[] body) {}
+
+        @Override
+        public void tooLarge() {}
+
+        @Override
+        public void overloaded() {}
     }
 
     private static void send(Socket socket, int count, int flags, byte[] request) throws IOException {
