@@ -528,6 +528,8 @@ final class Leader extends Role {
         } else if (response.matchIndex() > 0) {
             replication.accepted(peer, response.matchIndex());
             commit();
+        } else {
+            peer.progress().offerTaken();
         }
     }
 

@@ -49,6 +49,7 @@ final class Progress {
     private Optional<SnapshotMeta> installing = Optional.empty();
     private boolean recovering;
     private long installSession;
+    private boolean hasTakenOffer;
     private int failedInstalls;
     private long heartbeatsToWait;
 
@@ -73,6 +74,7 @@ final class Progress {
         copy.installing = installing;
         copy.recovering = recovering;
         copy.installSession = installSession;
+        copy.hasTakenOffer = hasTakenOffer;
         copy.failedInstalls = failedInstalls;
         copy.heartbeatsToWait = heartbeatsToWait;
         return copy;
@@ -90,7 +92,9 @@ final class Progress {
         hash.add(needsEmptyAppend).add(emptyAppend.isPresent()).add(inflight.size());
         emptyAppend.ifPresent(append -> hash(hash, append));
         inflight.forEach(append -> hash(hash, append));
-        hash.add(installing.map(SnapshotMeta::index).orElse(0L)).add(installSession);
+        hash.add(installing.map(SnapshotMeta::index).orElse(0L))
+                .add(installSession)
+                .add(isDownloading());
         hash.add(recovering).add(failedInstalls).add(heartbeatsToWait);
     }
 
@@ -313,6 +317,16 @@ final class Progress {
         installing = Optional.of(snapshot);
         recovering = true;
         installSession = session;
+        hasTakenOffer = false;
+    }
+
+    /** Records that the peer has responded to the offer, and so has begun its download. */
+    void offerTaken() {
+        hasTakenOffer = true;
+    }
+
+    boolean isDownloading() {
+        return hasTakenOffer && installing.isPresent();
     }
 
     /** Ends the offer of a snapshot, because the peer has those entries. */

@@ -22,6 +22,9 @@ final class Replication {
      */
     private static final long LOST_TIMEOUTS = 10;
 
+    /** Like {@link #LOST_TIMEOUTS}, for a peer that has a part of a snapshot, which another offer would make useless. */
+    private static final long LOST_DOWNLOAD_TIMEOUTS = 240;
+
     private final Server server;
     private final ReadQueue reads;
     private final long noOpIndex;
@@ -167,7 +170,8 @@ final class Replication {
     }
 
     private boolean isLost(PeerState peer, long now) {
-        return peer.contactAgeNanos(now) >= server.electionTimeoutNanos() * LOST_TIMEOUTS;
+        long timeouts = peer.progress().isDownloading() ? LOST_DOWNLOAD_TIMEOUTS : LOST_TIMEOUTS;
+        return peer.contactAgeNanos(now) >= server.electionTimeoutNanos() * timeouts;
     }
 
     /** Sends a peer the entries that it lacks, as far as its window allows. */

@@ -337,6 +337,23 @@ class SnapshotSendTest {
     }
 
     @Test
+    void a_download_keeps_its_snapshot_and_the_log_through_an_outage_but_not_for_ever() {
+        TestServer leader = writing(settings().snapshotBytes(1_000).build());
+        InstallSnapshot offer = pulledBy(leader, B);
+        leader.receive(response(leader, offer, 0, false));
+
+        leader.live(Duration.ofSeconds(10), C);
+        writeAndSnapshot(leader, 3, C);
+        leader.live(Duration.ofMillis(200), C);
+        assertThat(leader.pins).last().isEqualTo(new Ready.Pin(offer.snapshot(), true));
+        assertThat(leader.status().firstIndex())
+                .isLessThanOrEqualTo(offer.snapshot().index() + 1);
+
+        leader.live(Duration.ofMinutes(2), C);
+        assertThat(leader.pins).contains(new Ready.Pin(offer.snapshot(), false));
+    }
+
+    @Test
     void the_log_is_not_kept_for_a_peer_that_is_gone() {
         TestServer leader = writing(settings().snapshotBytes(1_000).build());
         InstallSnapshot offer = pulledBy(leader, B);

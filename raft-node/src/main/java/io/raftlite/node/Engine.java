@@ -192,8 +192,10 @@ final class Engine implements ReplicaInternals {
         StatusMonitor[] first = new StatusMonitor[1];
         this.loop = new EventLoop(
                 host.loop(config.advertise()), status -> publish(first[0], status), meters::delay, this::halted);
-        this.fetcher =
-                new SnapshotDownloader(config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call);
+        this.fetcher = new SnapshotDownloader(
+                config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call, () -> first[
+                        0].published()
+                        .commitIndex());
         LogLimit lines = host.logLines();
         transport.limitLog(() -> lines.takeLine(LogLimit.WARNING));
         meters.slowness().limitLog(() -> lines.takeLine(LogLimit.WARNING));

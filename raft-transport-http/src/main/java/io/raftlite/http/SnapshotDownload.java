@@ -20,8 +20,11 @@ import org.slf4j.LoggerFactory;
 
 /** One download of a {@link SnapshotPuller}, with as many requests as it takes. */
 final class SnapshotDownload {
-    /** The maximum number of requests in a row that bring no byte. */
+    /** The maximum number of requests in a row that bring no byte. An outage after the first byte does not count. */
     static final int MAX_FAILED_ATTEMPTS = 6;
+
+    /** How long a download with bytes waits for its peer. */
+    private static final long MAX_OUTAGE_NANOS = TimeUnit.MINUTES.toNanos(10);
     /** How often the snapshot may change at the source, which restarts the download. */
     static final int MAX_RESTARTS = 3;
 
@@ -56,6 +59,12 @@ final class SnapshotDownload {
     /** Whether the peer has said in the last attempt that it is still copying its state. */
     private boolean isPreparing;
 
+    /** Whether the last attempt has ended before the peer said anything about the snapshot. */
+    private boolean isOutage;
+
+    private int outageAttempts;
+    private long outageStartNanos;
+
     /** @param before the previous download, which has ended when this one runs */
     SnapshotDownload(
             OkHttpClient client,
@@ -85,8 +94,8 @@ final class SnapshotDownload {
     }
 
     /**
-     * Makes requests until the download ends, or must pause before its first byte. It needs no thread for such a pause, in which the
-     * peer may be copying a database for minutes.
+     * Makes requests until the download ends, or must pause before its first byte or in an outage. It needs no thread for such
+     * a pause, which may recur for minutes.
      *
      * @return the pause after which this must be called again; empty if the listener has got the result
      */
@@ -149,6 +158,10 @@ final class SnapshotDownload {
             }
             if (arrivedBytes > arrivedBefore || isPreparing) {
                 failedAttempts = 0;
+                outageAttempts = 0;
+                pauseNanos = Math.min(pauseNanos, MAX_POLL_PAUSE_NANOS);
+            } else if (isOutage && sink.receivedBytes() > 0) {
+                countOutage(reason);
                 pauseNanos = Math.min(pauseNanos, MAX_POLL_PAUSE_NANOS);
             } else if (++failedAttempts == MAX_FAILED_ATTEMPTS) {
                 throw new GiveUpException(reason + "; " + failedAttempts + " attempts in a row brought no byte");
@@ -157,8 +170,8 @@ final class SnapshotDownload {
                     "pull interrupted last={} received={} reason=\"{}\"", target.last(), sink.receivedBytes(), reason);
             long jittered = pauseNanos / 2 + ThreadLocalRandom.current().nextLong(pauseNanos / 2);
             pauseNanos *= 2;
-            // A download that has bytes keeps its thread: behind the others, its peer would delete the copy.
-            if ((isPreparing || sink.receivedBytes() == 0) && !isCanceled()) {
+            // A download that has bytes keeps its thread at first: behind the others, its peer might delete the copy.
+            if ((isPreparing || sink.receivedBytes() == 0 || outageAttempts >= MAX_FAILED_ATTEMPTS) && !isCanceled()) {
                 return OptionalLong.of(jittered);
             }
             var unused = canceled.await(jittered, TimeUnit.NANOSECONDS);
@@ -166,9 +179,23 @@ final class SnapshotDownload {
         throw new GiveUpException("canceled");
     }
 
+    private void countOutage(String reason) throws GiveUpException {
+        if (outageAttempts++ == 0) {
+            outageStartNanos = System.nanoTime();
+        }
+        if (!listener.isNeeded()) {
+            throw new GiveUpException("this node does not need it any more");
+        }
+        if (System.nanoTime() - outageStartNanos > MAX_OUTAGE_NANOS) {
+            throw new GiveUpException(
+                    reason + "; no byte has come for " + TimeUnit.NANOSECONDS.toMinutes(MAX_OUTAGE_NANOS) + " minutes");
+        }
+    }
+
     /** Makes one request, and returns why it ended. */
     private String attempt() throws GiveUpException {
         isPreparing = false;
+        isOutage = true;
         if (etag == null && sink.receivedBytes() > 0) {
             restart();
         }
@@ -179,6 +206,8 @@ final class SnapshotDownload {
             next.cancel();
         }
         try (Response response = next.execute()) {
+            // A proxy responds like this while its server is away, and so does a peer that is busy or stopping.
+            isOutage = response.code() > 500;
             return switch (response.code()) {
                 case 200, 206 -> {
                     begin(first, response);

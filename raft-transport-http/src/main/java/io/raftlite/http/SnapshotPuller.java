@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * the others wait. A download that pauses before its first byte, because the peer is not ready, does not count.
  *
  * <p>An interrupted download continues after a pause where it stopped, as long as the peer still has the same bytes;
- * otherwise it starts again. It fails if several attempts in a row bring nothing, if the peer refuses, or if the sink
- * fails.
+ * otherwise it starts again. Once it has bytes, it outlasts an outage of ten minutes. It fails if several other attempts
+ * in a row bring nothing, if the peer refuses, or if the sink fails.
  *
  * <p>Thread-safe; no method waits for the network.
  */
@@ -37,6 +37,11 @@ public final class SnapshotPuller implements AutoCloseable {
     public interface Listener {
         /** Called after bytes were written to the sink. */
         void progress(long receivedBytes, long totalBytes);
+
+        /** Returns whether the download should still wait for a peer that cannot be reached. */
+        default boolean isNeeded() {
+            return true;
+        }
 
         /** Called when the sink has every byte; the last call. */
         void done();

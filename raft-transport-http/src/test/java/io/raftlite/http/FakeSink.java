@@ -19,6 +19,8 @@ final class FakeSink implements SnapshotSink, SnapshotPuller.Listener {
     volatile long totalBytes;
     volatile long fullAt = Long.MAX_VALUE;
     volatile long brokenAt = Long.MAX_VALUE;
+    final AtomicInteger outageAttempts = new AtomicInteger();
+    volatile boolean isNeeded = true;
     private volatile long received;
 
     @Override
@@ -55,6 +57,12 @@ final class FakeSink implements SnapshotSink, SnapshotPuller.Listener {
     @Override
     public void progress(long receivedBytes, long itsTotalBytes) {
         totalBytes = itsTotalBytes;
+    }
+
+    @Override
+    public boolean isNeeded() {
+        outageAttempts.incrementAndGet();
+        return isNeeded;
     }
 
     @Override

@@ -118,6 +118,42 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void a_pull_with_bytes_outlasts_an_outage_and_resumes() throws InterruptedException {
+        pullIntoAnOutage();
+        Await.until("it has failed often", () -> sink.outageAttempts.get() > SnapshotDownload.MAX_FAILED_ATTEMPTS);
+
+        leader.restartServer();
+
+        assertThat(Await.next(sink.ends)).isEqualTo(FakeSink.DONE);
+        assertArrived();
+        assertThat(sink.restarts).hasValue(0);
+        assertThat(snapshot.readBytes.get()).isBetween(SIZE, SIZE + LOST);
+    }
+
+    @Test
+    void a_pull_that_is_no_longer_needed_does_not_wait_for_the_end_of_an_outage() throws InterruptedException {
+        sink.isNeeded = false;
+
+        pullIntoAnOutage();
+
+        assertThat(Await.next(sink.ends)).endsWith(": this node does not need it any more");
+    }
+
+    private void pullIntoAnOutage() throws InterruptedException {
+        CountDownLatch cut = new CountDownLatch(1);
+        CountDownLatch stopped = new CountDownLatch(1);
+        snapshot.breaksAt = CUT;
+        snapshot.broken = () -> {
+            cut.countDown();
+            await(stopped);
+        };
+        pull();
+        cut.await();
+        leader.stopServer();
+        stopped.countDown();
+    }
+
+    @Test
     void a_pull_starts_anew_if_the_bytes_are_others_now() throws InterruptedException {
         snapshot.breaksAt = CUT;
         snapshot.broken = () -> {

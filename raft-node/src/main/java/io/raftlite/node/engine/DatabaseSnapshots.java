@@ -38,8 +38,11 @@ public final class DatabaseSnapshots implements SnapshotStore {
     /** The name of the snapshot's own file in the archive. */
     static final String SNAPSHOT = "snapshot";
 
-    /** A copy is kept this long after its last use, so that an interrupted download resumes. */
+    /** A copy is kept this long after its last use, because the last bytes may still be in flight. */
     private static final Duration KEEP = Duration.ofSeconds(15);
+
+    /** For an interrupted download, a copy is kept up to this many times as long, which is the ten minutes that its peer retries. */
+    private static final int MAX_EXTENSIONS = 40;
 
     /**
      * How long the request that starts a copy waits for it. A request occupies a transfer slot at both nodes, so after that the peer
@@ -122,9 +125,12 @@ public final class DatabaseSnapshots implements SnapshotStore {
         private final DiskReservation space;
         private final CompletableFuture<Archive> archive;
 
-        // Both counters are guarded by the map of exports.
+        // The counters are guarded by the map of exports.
         private int users;
         private long uses;
+
+        /** The downloads that have ended early, less those that have resumed. */
+        private int interrupted;
 
         Export(EntryId last) throws IOException {
             this.last = last;
@@ -178,12 +184,33 @@ public final class DatabaseSnapshots implements SnapshotStore {
                     return;
                 }
             }
-            SharedTimer.after(KEEP, background, () -> expire(use));
+            SharedTimer.after(KEEP, background, () -> expire(use, 0));
         }
 
-        private void expire(long use) {
+        void countInterrupted(int change) {
+            synchronized (exports) {
+                interrupted += change;
+            }
+        }
+
+        /** Returns whether the leader still has the snapshot of this copy, and the disk can spare its space. */
+        private boolean mayStay() {
+            try {
+                space.requireHeadroom();
+                return files.sizeBytes(last) > 0;
+            } catch (IOException noSpace) {
+                return false;
+            }
+        }
+
+        private void expire(long use, int extensions) {
+            boolean mayStay = extensions < MAX_EXTENSIONS && mayStay();
             synchronized (exports) {
                 if (users > 0 || uses != use) {
+                    return;
+                }
+                if (mayStay && interrupted > 0 && exports.containsValue(this)) {
+                    SharedTimer.after(KEEP, background, () -> expire(use, extensions + 1));
                     return;
                 }
                 exports.remove(last, this);
@@ -240,6 +267,9 @@ public final class DatabaseSnapshots implements SnapshotStore {
             if (position >= sizeBytes()) {
                 return -1;
             }
+            if (position > 0 && nextPosition == 0) {
+                export.countInterrupted(-1);
+            }
             if (position != nextPosition || !block.hasRemaining()) {
                 export.requireHeadroom();
                 block = archive.read(position);
@@ -253,6 +283,9 @@ public final class DatabaseSnapshots implements SnapshotStore {
 
         @Override
         public void close() {
+            if (nextPosition > 0 && nextPosition < sizeBytes()) {
+                export.countInterrupted(1);
+            }
             export.leave();
         }
     }

@@ -11,15 +11,20 @@ import io.raftlite.replica.SnapshotFetcher;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Downloads the snapshots that the protocol requests from other nodes into this node's storage. */
+/**
+ * Downloads the snapshots that the protocol requests from other nodes into this node's storage. A new offer of the same snapshot,
+ * as after an election during an outage, continues with the bytes that have arrived.
+ */
 public final class SnapshotDownloader implements SnapshotFetcher {
     private static final Logger logger = LoggerFactory.getLogger(SnapshotDownloader.class);
 
@@ -29,11 +34,13 @@ public final class SnapshotDownloader implements SnapshotFetcher {
     private final DiskBudget disk;
     private final Function<NodeId, Optional<URI>> addresses;
     private final Consumer<Consumer<Replica>> loop;
+    private final LongSupplier commitIndex;
     private final AtomicReference<@Nullable Pull> pull = new AtomicReference<>();
 
     /**
      * @param addresses returns the address of a member, or of a leader that has announced it
      * @param loop runs a call on the replica's thread
+     * @param commitIndex returns the replica's commit index, on any thread
      */
     public SnapshotDownloader(
             String name,
@@ -41,13 +48,15 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             SnapshotStore store,
             DiskBudget disk,
             Function<NodeId, Optional<URI>> addresses,
-            Consumer<Consumer<Replica>> loop) {
+            Consumer<Consumer<Replica>> loop,
+            LongSupplier commitIndex) {
         this.name = name;
         this.puller = puller;
         this.store = store;
         this.disk = disk;
         this.addresses = addresses;
         this.loop = loop;
+        this.commitIndex = commitIndex;
     }
 
     @Override
@@ -58,9 +67,12 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             return;
         }
         SnapshotMeta snapshot = fetch.snapshot();
+        Pull former = pull.get();
         SnapshotStore.Incoming incoming;
         try {
-            incoming = new ReservedDownload(store.incoming(snapshot), disk);
+            incoming = former != null && former.fetch.snapshot().equals(snapshot) && former.takeSink()
+                    ? former.incoming
+                    : new ReservedDownload(store.incoming(snapshot), disk);
         } catch (IOException full) {
             failed(fetch, String.valueOf(full.getMessage()));
             return;
@@ -83,6 +95,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
     private final class Pull implements SnapshotPuller.Listener {
         private final Ready.Fetch fetch;
         private final SnapshotStore.Incoming incoming;
+        private final AtomicBoolean hasSink = new AtomicBoolean(true);
         private volatile NodeReport.Receiving progress;
 
         private Pull(Ready.Fetch fetch, SnapshotStore.Incoming incoming) {
@@ -97,15 +110,29 @@ public final class SnapshotDownloader implements SnapshotFetcher {
             progress = new NodeReport.Receiving(fetch.from(), fetch.snapshot().last(), receivedBytes, totalBytes);
         }
 
+        /** Returns true to one caller only: the end of this download, or the download that continues it. */
+        private boolean takeSink() {
+            return hasSink.getAndSet(false);
+        }
+
+        /** Another leader may have brought this node up to date with entries. */
+        @Override
+        public boolean isNeeded() {
+            return commitIndex.getAsLong() < fetch.snapshot().index();
+        }
+
         @Override
         public void done() {
+            if (!takeSink()) {
+                return;
+            }
             try {
                 incoming.finish();
                 loop.accept(replica -> replica.snapshotReceived(fetch.from(), fetch.session(), fetch.snapshot()));
             } catch (IOException bad) {
                 SnapshotDownloader.this.failed(fetch, String.valueOf(bad.getMessage()));
             } catch (RuntimeException | Error unexpected) {
-                failed(unexpected.toString());
+                abandon(unexpected.toString());
                 throw unexpected;
             }
             pull.compareAndSet(this, null);
@@ -113,6 +140,12 @@ public final class SnapshotDownloader implements SnapshotFetcher {
 
         @Override
         public void failed(String reason) {
+            if (takeSink()) {
+                abandon(reason);
+            }
+        }
+
+        private void abandon(String reason) {
             // A newer download may have replaced this one already, and must stay.
             pull.compareAndSet(this, null);
             try {
