@@ -96,6 +96,19 @@ groups:
           summary: "{{ $labels.peer }} in {{ $labels.cluster }} is {{ $value }} entries behind"
           description: "Its disk or its network is too slow for the writes of this cluster."
 
+      # It lacks more entries than the last five minutes have brought, so it lacks an older one.
+      - alert: RaftStandbyLags
+        expr: |
+          max by (cluster, peer) (
+            raft_learner_lag_entries > on (cluster, node) group_left () (raft_last_index - raft_last_index offset 5m)
+          )
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The learner {{ $labels.peer }} in {{ $labels.cluster }} is more than five minutes behind"
+          description: "A recovery from it would lose {{ $value }} entries. Check that it runs, and the link to its site."
+
       - alert: RaftLeaderChangesOften
         expr: max by (cluster) (increase(raft_leader_changes_total[30m])) > 4
         labels:

@@ -41,6 +41,18 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftPeerLags", alertstate="firing", cluster="c", peer="B", severity="ticket"}', value: 1}
 
+  # Under 1,000 writes a minute, the standby S is a minute behind, and T has stopped.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_last_index{cluster="c", node="A"}', values: "0+1000x30"}
+      - {series: 'raft_learner_lag_entries{cluster="c", node="A", peer="S"}', values: "1000x30"}
+      - {series: 'raft_learner_lag_entries{cluster="c", node="A", peer="T"}', values: "0+1000x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftStandbyLags", alertstate="firing", cluster="c", peer="T", severity="ticket"}', value: 1}
+
   # No node of c has made a backup; in d, one has.
   - interval: 1m
     input_series:

@@ -48,6 +48,10 @@ enum Metric {
             "raft_peer_lag_entries",
             "Entries of the leader's log that a peer does not have yet. Only leaders know it, once the peer has responded.",
             "peer"),
+    LEARNER_LAG(
+            "raft_learner_lag_entries",
+            "Entries of the leader's log that a learner, such as a standby, has not confirmed to it. Only leaders know it.",
+            "peer"),
     PEER_CONTACT(
             "raft_peer_last_contact_seconds", "Time since the last message of a peer. Only leaders know it.", "peer"),
     LEADER_CONTACT(

@@ -135,6 +135,13 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
             if (peer.silenceNanos() != Long.MAX_VALUE) {
                 scrape.add(Metric.PEER_LAG, status.lastIndex() - peer.matchIndex(), node.name(peer.id()));
             }
+            // Nothing else stops when a standby is gone, so its lag counts also before its first response.
+            if (status.configuration()
+                    .member(peer.id())
+                    .filter(member -> member.kind() == Member.Kind.LEARNER)
+                    .isPresent()) {
+                scrape.add(Metric.LEARNER_LAG, status.lastIndex() - peer.matchIndex(), node.name(peer.id()));
+            }
             if (peer.silenceNanos() != Long.MAX_VALUE && !status.asleep()) {
                 scrape.add(Metric.PEER_CONTACT, peer.silenceNanos() / NANOS, node.name(peer.id()));
             }
