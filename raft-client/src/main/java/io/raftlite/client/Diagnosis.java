@@ -33,8 +33,15 @@ final class Diagnosis {
      * @param lost the ids of the nodes that are dead or without their data
      * @param growth how to get one more voter
      * @param isMoving whether a move of the group is in progress, which has a learner
+     * @param standbys the ids of the standbys, which an examination of all groups knows even if they do not respond
      */
-    record GroupContext(String group, Set<URI> explained, List<String> lost, Advice growth, boolean isMoving) {}
+    record GroupContext(
+            String group,
+            Set<URI> explained,
+            List<String> lost,
+            Advice growth,
+            boolean isMoving,
+            List<String> standbys) {}
 
     private final ClusterStatus status;
     private final Optional<GroupContext> groupContext;
@@ -467,12 +474,20 @@ final class Diagnosis {
                     "wait; to cancel this: ",
                     change.remove(id));
         } else if (member.kind().equals("learner")
+                && !isStandby(id)
+                // A learner that does not respond may be a standby, and could not vote anyway.
+                && status.nodes().stream().anyMatch(node -> node.id().equals(id) && node.reachable())
                 && groupContext.filter(GroupContext::isMoving).isEmpty()) {
             remark(
                     name + " is a learner: it receives all entries, but does not vote",
                     "to make it a voter: ",
                     change.promote(id));
         }
+    }
+
+    private boolean isStandby(String id) {
+        return groupContext.filter(all -> all.standbys.contains(id)).isPresent()
+                || reports.stream().anyMatch(report -> report.id().equals(id) && report.is("standby"));
     }
 
     private static String failures(long evenVoters) {

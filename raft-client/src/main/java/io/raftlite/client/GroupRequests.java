@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists groups, for {@link ClusterAdmin}. */
@@ -141,17 +142,40 @@ record GroupRequests(ClientContext cluster) {
                 .map(leftover -> new Groups.Leftover(Json.string(leftover, "group"), name(leftover, "node")))
                 .toList();
         leftovers.forEach(leftover -> groups.remove(leftover.group()));
+        Set<String> standbys = ids(catalog, "nodes", "standby");
+        groups.replaceAll((name, fixed) -> withStandbys(fixed, standbys));
         for (JsonObject group : Json.objects(catalog, "groups")) {
             String name = Json.string(group, "name");
             Optional<Groups.Move> move = Optional.of(Json.object(group, "move"))
                     .filter(open -> !open.isEmpty())
                     .map(open -> new Groups.Move(name(open, "from"), name(open, "to")));
-            groups.put(name, new Group(name, Json.string(group, "kind"), nodes(group, "members"), move));
+            // The recovery of one group may have made a standby its voter.
+            Set<String> learners = new HashSet<>(standbys);
+            learners.removeAll(ids(group, "members", "voter"));
+            groups.put(
+                    name,
+                    withStandbys(new Group(name, Json.string(group, "kind"), nodes(group, "members"), move), learners));
         }
         groups.remove(Groups.CATALOG);
         List<Group> all = new ArrayList<>(groups.values());
-        all.add(new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog, "nodes"), Optional.empty()));
+        all.add(withStandbys(
+                new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog, "nodes"), Optional.empty()), standbys));
         return new Groups(all, leftovers, orphans, unreachable);
+    }
+
+    /** Returns the ids of the nodes in a list for which a flag is true. */
+    private static Set<String> ids(JsonObject parent, String list, String flag) {
+        return Json.objects(parent, list).stream()
+                .filter(node -> Json.isTrue(node, flag))
+                .map(node -> Json.string(node, "id"))
+                .collect(Collectors.toSet());
+    }
+
+    private static Group withStandbys(Group group, Set<String> ids) {
+        List<Node> members = new ArrayList<>();
+        List<Node> standbys = new ArrayList<>();
+        group.members().forEach(node -> (ids.contains(node.id()) ? standbys : members).add(node));
+        return new Group(group.name(), group.kind(), members, group.move(), standbys);
     }
 
     /** Returns the newest copy of the catalog among the nodes that respond; empty if they have none. */

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The groups of a cluster, and where they are. Reach one with {@link RaftClient#group}.
@@ -29,12 +30,24 @@ public record Groups(List<Group> all, List<Leftover> leftovers, List<Leftover> o
      * A group.
      *
      * @param kind that of its state machine if it was created at run time; {@code _catalog} for the catalog; else empty
-     * @param members its voters and learners
+     * @param members its voters and learners, without its standbys
      * @param move the move that is in progress
+     * @param standbys the nodes that keep a copy of it, and are not meant to vote
      */
-    public record Group(String name, String kind, List<Node> members, Optional<Move> move) {
+    public record Group(String name, String kind, List<Node> members, Optional<Move> move, List<Node> standbys) {
         public Group {
             members = List.copyOf(members);
+            standbys = List.copyOf(standbys);
+        }
+
+        /** Creates a group without standbys. */
+        public Group(String name, String kind, List<Node> members, Optional<Move> move) {
+            this(name, kind, members, move, List.of());
+        }
+
+        /** Returns its members, and then its standbys. */
+        public List<Node> nodes() {
+            return Stream.concat(members.stream(), standbys.stream()).toList();
         }
 
         /** Returns whether this is the catalog, which takes no commands and no restore. */

@@ -97,6 +97,7 @@ final class GroupsExamination {
         replicas.values().forEach(this::examineNode);
         examineGroups();
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
+        standbys().forEach(this::examineStandby);
         examineLeftovers();
         findings.addAll(NodeFindings.ofMachines(List.copyOf(reports.values())));
         findings.addAll(NodeFindings.ofFounders(surveys.values().stream()
@@ -195,7 +196,31 @@ final class GroupsExamination {
                 .orElse("start your program on a new node, with NodeConfig.joining");
     }
 
+    private List<Groups.Node> standbys() {
+        return catalog().map(Group::standbys).orElse(List.of());
+    }
+
+    private void examineStandby(Groups.Node standby) {
+        List<String> missing = groups.all().stream()
+                .filter(group ->
+                        group.nodes().stream().noneMatch(node -> node.id().equals(standby.id())))
+                .map(Group::name)
+                .toList();
+        if (!missing.isEmpty() && !lost.contains(standby.url())) {
+            problem(
+                    "the standby " + standby.name() + " has no copy of " + listed(missing),
+                    "wait if the group is new or moving; else upgrade its nodes to release 1.3, and let the standby's program"
+                            + " register its kind, or start it if it is fixed");
+        }
+    }
+
     private Advice replacement(NodeStatus node) {
+        if (standbys().stream().anyMatch(standby -> standby.id().equals(node.id()))) {
+            return Advice.of(
+                    "remove it from all groups: ",
+                    new MemberAdvice("").remove(node.id()),
+                    "; then start a new standby");
+        }
         return Advice.of(
                 newNode(),
                 "; then replace it in all groups: ",
@@ -223,7 +248,8 @@ final class GroupsExamination {
                     explained(group.name()),
                     lostIds,
                     growth,
-                    group.move().isPresent());
+                    group.move().isPresent(),
+                    standbys().stream().map(Groups.Node::id).toList());
             for (Finding finding : Diagnosis.of(survey.status(), survey.aggregator(), many)) {
                 faults.computeIfAbsent(new Fault(finding.isProblem(), finding.what()), same -> new LinkedHashMap<>())
                         .put(group, finding.both());

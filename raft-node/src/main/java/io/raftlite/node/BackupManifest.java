@@ -5,6 +5,7 @@ import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
+import io.raftlite.node.catalog.Standbys;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.storage.DataDirectory;
 import java.io.IOException;
@@ -94,10 +95,10 @@ final class BackupManifest {
         Catalog.State state = view.state;
         SortedMap<String, JsonBuilder> groups = new TreeMap<>();
         fixedGroups(state).forEach((name, nodes) -> groups.put(name, group(view, name, "", nodes)));
+        Standbys standbys = new Standbys(state, view.catalog.configuration());
         state.groups().forEach((name, group) -> {
-            List<String> nodes = group.members().addresses().keySet().stream()
-                    .map(state::name)
-                    .toList();
+            List<String> nodes =
+                    standbys.replicas(group).stream().map(state::name).toList();
             groups.put(
                     name,
                     group(view, name, group.kind(), nodes)

@@ -149,7 +149,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         CompletableFuture<Void> reopened = opener.ended();
         CatalogCommand.Register self =
                 new CatalogCommand.Register(status().self().value(), config.name(), new TreeSet<>(kinds.keySet()));
-        ReconcilePlanner plan = new ReconcilePlanner(clusterName, self);
+        ReconcilePlanner plan =
+                new ReconcilePlanner(clusterName, config.tuning().isStandby() ? self.asStandby() : self);
         Reconciler reconciler = new Reconciler(config.name(), plan, this, this);
         task = host.checks()
                 .add(config.name() + " [GROUP] the check of the catalog", () -> !catalog.isStopping(), reconciler::run);

@@ -79,7 +79,8 @@ public record NodeConfig(
             Optional<BackupSchedule.Settings> backups,
             long firstIndex,
             Optional<Path> restore,
-            boolean hidesCommands) {
+            boolean hidesCommands,
+            boolean isStandby) {
         Tuning {
             hosts = List.copyOf(hosts);
             require(snapshotBytes > 0, "snapshotBytes " + snapshotBytes + " must be more than 0");
@@ -193,6 +194,7 @@ public record NodeConfig(
         private long snapshotBytes = 64 << 20;
         private long snapshotRate = 64 << 20;
         private boolean leaseReads;
+        private boolean isStandby;
         private int priority = 100;
         private Wire wire = Wire.STREAM;
         private List<String> hosts = List.of();
@@ -324,6 +326,16 @@ public record NodeConfig(
             return this;
         }
 
+        /**
+         * Makes a {@linkplain NodeConfig#joining joining} node a standby: it stays a learner. With {@link RaftGroups}, it gets a copy
+         * of every run-time group whose kind it has, also of later ones, and joins the fixed groups that its program starts. It has no
+         * effect on a node that has a vote, as after a recovery.
+         */
+        public Builder standby() {
+            this.isStandby = true;
+            return this;
+        }
+
         /** Sets how the node sends messages to the other nodes. */
         public Builder wire(Wire wire) {
             this.wire = requireNonNull(wire, "wire");
@@ -439,6 +451,9 @@ public record NodeConfig(
          */
         public NodeConfig build() {
             require(tls.isPresent() || !asksForTls, "a member has an https:// address, so every node needs tls");
+            require(
+                    !isStandby || join.isPresent(),
+                    "a standby joins a running cluster, so it cannot be a founding member");
             require(restore.isEmpty() || !inMemory, "restore needs a data directory, which a node in memory lacks");
             require(firstIndex == 1 || !inMemory, "firstIndex needs a data directory, which a node in memory lacks");
             // While a cluster changes to TLS, members must be reachable by plain requests.
@@ -478,7 +493,8 @@ public record NodeConfig(
                             backups,
                             firstIndex,
                             restore,
-                            hidesCommands.orElse(tokens.isPresent())));
+                            hidesCommands.orElse(tokens.isPresent()),
+                            isStandby));
         }
 
         private Path defaultDirectory() {

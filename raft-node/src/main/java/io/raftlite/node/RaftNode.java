@@ -230,7 +230,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         Optional<URI> contact = hasOwnMembers ? NodeBootstrap.contact(config, birth) : config.join();
         List<URI> others = new ArrayList<>(host.recovery().survivors(config));
         others.addAll(config.members().values());
-        MemberRegistration joining = new MemberRegistration(member, contact, others);
+        MemberRegistration joining =
+                new MemberRegistration(member, contact, others, config.tuning().isStandby());
         SerialTask registration = everySecond(
                 "the check of its membership", () -> !lifecycle.isAsked() && joining.isDue(), joining::register);
         if (joining.isDue()) {
@@ -673,7 +674,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 host.drain(),
                 host.recovery().coordinator()::routes,
                 host.recovery().awaitsRestart(config),
-                foundsAlone);
+                foundsAlone,
+                config.tuning().isStandby());
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,6 +52,7 @@ final class GroupsCommand extends Subcommand {
             String verdict,
             String kind,
             List<String> members,
+            List<String> standbys,
             List<String> unreachable,
             List<String> halted,
             Groups.@Nullable Move move,
@@ -103,7 +105,14 @@ final class GroupsCommand extends Subcommand {
                     StatusView.health(status),
                     status.verdictForShell(),
                     group.kind(),
-                    members.stream().map(Groups.Node::name).toList(),
+                    members.stream()
+                            .filter(node -> !isStandby(group, node))
+                            .map(Groups.Node::name)
+                            .toList(),
+                    members.stream()
+                            .filter(node -> isStandby(group, node))
+                            .map(Groups.Node::name)
+                            .toList(),
                     names(members, status, node -> !node.reachable()),
                     names(members, status, NodeStatus::isHalted),
                     group.move().orElse(null),
@@ -125,7 +134,11 @@ final class GroupsCommand extends Subcommand {
                         node.name().replaceFirst("(/groups)?/" + group.name() + "$", ""),
                         Endpoint.withoutGroup(node.url())))
                 .toList();
-        return group.kind().isEmpty() && !known.isEmpty() ? known : group.members();
+        return group.kind().isEmpty() && !known.isEmpty() ? known : group.nodes();
+    }
+
+    private static boolean isStandby(Groups.Group group, Groups.Node node) {
+        return group.standbys().stream().anyMatch(standby -> standby.id().equals(node.id()));
     }
 
     private static List<String> names(
@@ -148,8 +161,9 @@ final class GroupsCommand extends Subcommand {
     }
 
     private static String members(Row row) {
-        return row.members.stream()
+        return Stream.concat(row.members.stream(), row.standbys.stream())
                 .map(name -> name
+                        + (row.standbys.contains(name) ? "(standby)" : "")
                         + (row.halted.contains(name)
                                 ? "(halted)"
                                 : row.unreachable.contains(name) ? "(unreachable)" : "")
@@ -167,7 +181,11 @@ final class GroupsCommand extends Subcommand {
     @Command(name = "create", mixinStandardHelpOptions = true, description = "Creates a group; can be repeated.")
     int create(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--on", paramLabel = "NODE", split = ",", description = "its nodes, such as A,B,C [all]")
+            @Option(
+                            names = "--on",
+                            paramLabel = "NODE",
+                            split = ",",
+                            description = "its nodes, such as A,B,C [all but standbys]")
                     @Nullable
                     List<String> nodes,
             @Option(

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Removes or replaces a node in all groups. The catalog comes last, because a node that has left it takes no
@@ -39,7 +40,8 @@ final class NodeRemoval {
     int remove(boolean isForced) throws InterruptedException {
         for (Group group : context.admin().listGroups().all()) {
             requireNoMove(group, "");
-            if (group.members().size() == 1 && find(group, old).isPresent()) {
+            if (group.members().size() == 1
+                    && find(group, old).filter(group.members()::contains).isPresent()) {
                 throw new Refused(
                         old + " is the only member of the group " + group.name() + "; nothing was done",
                         "invalid-change",
@@ -62,6 +64,15 @@ final class NodeRemoval {
                     old + " is no member of any group; nothing was done",
                     "invalid-change",
                     "see the members: raft-client groups");
+        }
+        if (groups.stream().filter(Group::isCatalog).anyMatch(catalog -> Stream.of(
+                        find(catalog, old), at(catalog, address))
+                .flatMap(Optional::stream)
+                .anyMatch(catalog.standbys()::contains))) {
+            throw new Refused(
+                    "a standby neither replaces a node, nor is replaced; nothing was done",
+                    "invalid-change",
+                    "for a new standby, remove the old one, and start a node with --join and --standby");
         }
         Optional<Groups.Node> replacement = groups.stream()
                 .filter(group -> group.isCatalog() && find(group, old).isPresent())
@@ -211,17 +222,17 @@ final class NodeRemoval {
     }
 
     private static Optional<Groups.Node> find(Group group, String node) {
-        return group.members().stream()
+        return group.nodes().stream()
                 .filter(member -> member.id().equals(node))
                 .findFirst()
-                .or(() -> group.members().stream()
+                .or(() -> group.nodes().stream()
                         .filter(member -> member.name().equals(node)
                                 || member.url().toString().equals(node))
                         .findFirst());
     }
 
     private static Optional<Groups.Node> at(Group group, URI address) {
-        return group.members().stream()
+        return group.nodes().stream()
                 .filter(member -> member.url().equals(Endpoint.withoutGroup(address)))
                 .findAny();
     }

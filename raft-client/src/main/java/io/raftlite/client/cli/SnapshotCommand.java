@@ -28,7 +28,7 @@ final class SnapshotCommand extends Subcommand {
         }
         Map<String, String> members = new LinkedHashMap<>();
         for (Groups.Group group : AllGroups.list(context, any -> true)) {
-            group.members().stream()
+            group.nodes().stream()
                     .filter(node -> List.of(node.id(), node.name()).contains(id))
                     .forEach(node -> members.put(group.name(), node.id()));
         }

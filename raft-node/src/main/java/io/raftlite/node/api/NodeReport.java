@@ -35,6 +35,7 @@ import java.util.function.Supplier;
  * @param recovery creates the routes for a recovery of the whole node
  * @param awaitsRestart whether it has stored the plan of a recovery, and applies it at its next start
  * @param foundsAlone whether its settings name no other member, so that it would found a cluster if its data were lost
+ * @param isStandby whether its settings make it a standby, as long as it has no vote
  */
 public record NodeReport(
         String name,
@@ -57,7 +58,8 @@ public record NodeReport(
         DrainRoutes.Node drain,
         Function<ResponseContext, List<Route>> recovery,
         boolean awaitsRestart,
-        boolean foundsAlone) {
+        boolean foundsAlone,
+        boolean isStandby) {
     /**
      * Who can use a node.
      *

@@ -85,6 +85,7 @@ public final class StatusHandlers {
                 .put("drained", report.drain().isDrained())
                 .put("awaitsRestart", report.awaitsRestart())
                 .put("foundsAlone", report.foundsAlone())
+                .putIf(report.isStandby() && !status.configuration().isVoter(status.self()), "standby", true)
                 .put("unready", unreadyReason.isEmpty() ? null : unreadyReason)
                 .put("joint", status.configuration().isJoint())
                 .put("transferringTo", status.transferTarget().isNone() ? null : members.name(status.transferTarget()))

@@ -13,11 +13,23 @@ public sealed interface CatalogCommand {
     /**
      * A node registers its name, the kinds of state machines that its program has, and the names of its fixed groups.
      *
-     * @param kinds also has {@code fixed:NAME} for each fixed group, because release 1.2 refuses a record with another component.
+     * @param kinds also has {@code fixed:NAME} for each fixed group, and {@code role:standby} for {@link Standbys}, because release 1.2 refuses a record with another component.
      *     No kind has a colon
      */
     record Register(String node, String name, SortedSet<String> kinds) implements CatalogCommand {
         private static final String FIXED = "fixed:";
+        private static final String STANDBY = "role:standby";
+
+        /** Returns this record with the mark of a standby. */
+        public Register asStandby() {
+            SortedSet<String> all = new TreeSet<>(kinds);
+            all.add(STANDBY);
+            return new Register(node, name, all);
+        }
+
+        boolean isStandby() {
+            return kinds.contains(STANDBY);
+        }
 
         Register withFixed(Collection<String> groups) {
             SortedSet<String> all = new TreeSet<>(kinds);
@@ -38,7 +50,7 @@ public sealed interface CatalogCommand {
         }
 
         List<String> machineKinds() {
-            return kinds.stream().filter(kind -> !kind.startsWith(FIXED)).toList();
+            return kinds.stream().filter(kind -> !kind.contains(":")).toList();
         }
     }
 

@@ -55,8 +55,11 @@ public final class CatalogRoutes {
     /** Lists the groups from this node's copy of the catalog, so that it works without a quorum. */
     private CompletableFuture<ApiResponse> list(ApiRequest request) {
         Catalog.State state = admin.catalog().state();
+        Standbys standbys = admin.standbys(state);
         List<JsonBuilder> nodes = admin.nodes().entrySet().stream()
-                .map(node -> node(state, node.getKey()).put("url", node.getValue()))
+                .map(node -> node(state, node.getKey())
+                        .put("url", node.getValue())
+                        .putIf(standbys.has(node.getKey()), "standby", true))
                 .toList();
         return CompletableFuture.completedFuture(new JsonBuilder()
                 .put("index", state.index())

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Creates, moves and deletes groups. An operation is one command of the catalog, after which the nodes do the work, also if the
@@ -81,6 +82,10 @@ public final class GroupAdmin {
         return nodes;
     }
 
+    Standbys standbys(Catalog.State state) {
+        return new Standbys(state, catalog.status().configuration());
+    }
+
     /** Reads the catalog linearizably, for the {@link GroupTarget} of an operation on this name. */
     public CompletableFuture<Catalog.State> read(String name, Duration wait) {
         requireOwn(name);
@@ -92,7 +97,7 @@ public final class GroupAdmin {
     }
 
     /**
-     * Creates a group on the named nodes, or on all if none is named. It is done when the group has had a leader. May fail with
+     * Creates a group on the named nodes, or on all but the standbys if none is named. It is done when the group has had a leader. May fail with
      * {@link CatalogChanged} if the target has an index.
      */
     public CompletableFuture<Boolean> create(GroupTarget target, String kind, Collection<String> on, Duration wait) {
@@ -108,7 +113,17 @@ public final class GroupAdmin {
                         throw new CatalogChanged(name);
                     }
                     requireNotFixed(state, name);
-                    return Optional.of(new CatalogCommand.Create(entry(name, kind, founders(state, name, on))));
+                    SortedMap<String, String> founders = founders(state, name, on);
+                    // The catalog would compare the founders with all members, and so refuse a repetition.
+                    boolean existsWithStandby = state.group(name)
+                            .filter(group -> group.kind().equals(kind)
+                                    && group.members().addresses().size() > founders.size()
+                                    && Set.copyOf(standbys(state).replicas(group))
+                                            .equals(founders.keySet()))
+                            .isPresent();
+                    return existsWithStandby
+                            ? Optional.empty()
+                            : Optional.of(new CatalogCommand.Create(entry(name, kind, founders)));
                 },
                 state -> state.group(name).filter(GroupEntry::isFounded).isPresent(),
                 wait);
@@ -126,14 +141,32 @@ public final class GroupAdmin {
     }
 
     private SortedMap<String, String> founders(Catalog.State state, String name, Collection<String> on) {
+        Standbys standbys = standbys(state);
+        Optional<GroupEntry> known = state.group(name);
+        if (on.isEmpty() && known.isPresent()) {
+            SortedMap<String, String> members =
+                    new TreeMap<>(known.get().members().addresses());
+            members.keySet().retainAll(standbys.replicas(known.get()));
+            return members;
+        }
         SortedMap<String, String> nodes = nodes();
         if (on.isEmpty()) {
-            return state.group(name).map(group -> group.members().addresses()).orElse(nodes);
+            nodes.keySet().removeIf(node -> !standbys.isHost(node));
+            return nodes;
         }
         nodes.keySet()
                 .retainAll(
                         on.stream().map(node -> id(state, node, nodes.keySet())).toList());
+        nodes.keySet().forEach(node -> requireNoStandby(state, node));
         return nodes;
+    }
+
+    private void requireNoStandby(Catalog.State state, String node) {
+        if (standbys(state).has(node)) {
+            throw new Rejected(
+                    Rejected.Reason.INVALID_CHANGE,
+                    state.name(node) + " is a standby: it has a copy of every group, and no vote; name another node");
+        }
     }
 
     private GroupEntry entry(String name, String kind, SortedMap<String, String> founders) {
@@ -155,11 +188,13 @@ public final class GroupAdmin {
                 });
     }
 
-    /** Returns the address of the first of these nodes; empty if this node is among them, or if that is unknown. */
+    /** Returns the address of the first of these nodes, or of the default ones; empty if this node is among them, or if that is unknown. */
     public Optional<String> elsewhere(Collection<String> on) {
         Catalog.State state = catalog.state();
         SortedMap<String, String> named = nodes();
-        named.keySet().removeIf(id -> !on.contains(id) && !on.contains(state.name(id)));
+        Standbys standbys = standbys(state);
+        named.keySet()
+                .removeIf(id -> on.isEmpty() ? !standbys.isHost(id) : !on.contains(id) && !on.contains(state.name(id)));
         return named.size() < on.size()
                         || named.containsKey(catalog.status().self().value())
                 ? Optional.empty()
@@ -225,6 +260,12 @@ public final class GroupAdmin {
         GroupEntry.Move move = new GroupEntry.Move(id(state, from, known), id(state, to, targets));
         if (move.from().equals(move.to())) {
             throw new Rejected(Rejected.Reason.INVALID_CHANGE, "name two different nodes");
+        }
+        // A move that is open already can be repeated or canceled.
+        if (group.move().isEmpty()) {
+            Stream.of(move.from(), move.to())
+                    .filter(node -> !group.members().voters().contains(node))
+                    .forEach(node -> requireNoStandby(state, node));
         }
         return move;
     }

@@ -115,8 +115,9 @@ public final class ReconcilePlanner {
         if (!wanted.equals(registered)) {
             steps.add(new Submit(wanted));
         }
+        Standbys standbys = new Standbys(state, catalog.configuration());
         if (isStableLeader(catalog)) {
-            forgetRemovedNodes(state, catalog.configuration(), steps);
+            forgetRemovedNodes(state, catalog.configuration(), standbys, steps);
         }
         // Do not start a group while a leftover with its name is unconfirmed: resolving that would delete the new data.
         // A busy group gets no step at all: a leftover could be confirmed while its data is being created.
@@ -157,7 +158,9 @@ public final class ReconcilePlanner {
             if (!isRecovered && state.group(name).isPresent() && !isListed(state, name, local)) {
                 steps.add(new Stop(name));
             } else if (isStableLeader(local.status().get())) {
-                lead(state, catalog.configuration(), name, local).ifPresent(steps::add);
+                lead(state, catalog.configuration(), name, local)
+                        .or(() -> changeStandbys(state, standbys, name, local))
+                        .ifPresent(steps::add);
             }
         });
         return steps;
@@ -190,11 +193,13 @@ public final class ReconcilePlanner {
                 && !status.configuration().isJoint();
     }
 
-    private static void forgetRemovedNodes(Catalog.State state, Configuration nodes, List<Step> steps) {
+    private static void forgetRemovedNodes(
+            Catalog.State state, Configuration nodes, Standbys standbys, List<Step> steps) {
         Set<String> known = new TreeSet<>(state.nodes().keySet());
         state.leftovers().forEach(leftover -> known.add(leftover.node()));
         known.stream()
                 .filter(node -> !nodes.contains(NodeId.of(node)))
+                .filter(node -> !standbys.awaitsRemoval(node))
                 .forEach(node -> steps.add(new Submit(new CatalogCommand.Forget(node))));
     }
 
@@ -360,6 +365,18 @@ public final class ReconcilePlanner {
         }
         return group.move()
                 .flatMap(move -> next(state, nodes, group, move))
+                .map(steps -> new Change(name, new ConfigurationChange(steps, status.configurationIndex(), false)));
+    }
+
+    /** Returns the change of standbys for a group that this node leads, once the catalog has its members and no move. */
+    private static Optional<Step> changeStandbys(Catalog.State state, Standbys standbys, String name, Local local) {
+        Status status = local.status().orElseThrow();
+        return state.group(name)
+                .filter(group -> group.id().equals(local.file().id()))
+                .filter(group -> group.move().isEmpty() && group.members().is(status))
+                .filter(group -> group.members().cluster().equals(local.cluster()))
+                .map(standbys::steps)
+                .filter(steps -> !steps.isEmpty())
                 .map(steps -> new Change(name, new ConfigurationChange(steps, status.configurationIndex(), false)));
     }
 

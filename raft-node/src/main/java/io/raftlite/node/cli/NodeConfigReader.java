@@ -91,6 +91,12 @@ final class NodeConfigReader {
         if (settings.isOn(Setting.LEASE_READS)) {
             node.leaseReads();
         }
+        if (settings.isOn(Setting.STANDBY)) {
+            if (join.isEmpty()) {
+                throw new IllegalArgumentException("--standby needs --join, with the address of a node of the cluster");
+            }
+            node.standby();
+        }
         tls().ifPresent(node::tls);
         if (settings.isSet(Setting.TOKENS)) {
             node.tokens(path(Setting.TOKENS));

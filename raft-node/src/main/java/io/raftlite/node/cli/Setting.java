@@ -32,6 +32,7 @@ public enum Setting {
     HEARTBEAT("heartbeat", "100ms", "how often a leader sends heartbeats"),
     ELECTION_TIMEOUT("election-timeout", "500ms", "the minimum time without a leader before an election"),
     JOIN("join", "", "to add this node to a running cluster: the address of any of its nodes; replaces --peers"),
+    STANDBY("standby", "false", "with --join: keep a copy of all data, also of later groups, but never vote"),
     SNAPSHOT_BYTES("snapshot-bytes", "64MB", "how much log is written between two snapshots"),
     SNAPSHOT_RATE(
             "snapshot-rate", "64MB", "the limit per second for writing snapshots, and for sending them to other nodes"),

@@ -32,6 +32,7 @@ public final class MemberRegistration {
     private final LocalMember node;
     private final Optional<URI> join;
     private final Collection<URI> configured;
+    private final boolean isStandby;
 
     private String lastWarning = "";
     private long warnedNanos = System.nanoTime();
@@ -44,12 +45,14 @@ public final class MemberRegistration {
     /**
      * @param join any node of the cluster, if this one was started to join it
      * @param configured the addresses of the members in the settings, and in the plan of a recovery
+     * @param isStandby whether it asks to stay a learner
      */
-    public MemberRegistration(LocalMember node, Optional<URI> join, Collection<URI> configured) {
+    public MemberRegistration(LocalMember node, Optional<URI> join, Collection<URI> configured, boolean isStandby) {
         this.node = node;
 
         this.join = join;
         this.configured = configured;
+        this.isStandby = isStandby;
     }
 
     /** Returns whether the configuration lacks this node or its current address. Does not block. */
@@ -109,7 +112,8 @@ public final class MemberRegistration {
         JsonBuilder body = new JsonBuilder()
                 .put("change", change)
                 .put("id", node.status().self().value())
-                .put("url", address);
+                .put("url", address)
+                .putIf(isStandby && change.equals("add"), "voter", false);
         String refusal = "";
         String unreachableReason = "no node of the cluster is known";
         for (URI contact : contacts()) {

@@ -4,6 +4,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.catalog.Standbys;
 import io.raftlite.node.recovery.GroupDecision.Outcome;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,6 +73,11 @@ public final class RecoveryPlanner {
                 .map(report -> report.self().id())
                 .filter(lost::contains)
                 .forEach(hosts::add);
+        // While the catalog keeps its majority, a standby remains one, and takes no vote as a spare.
+        nodes.filter(all -> all.outcome() == Outcome.KEPT)
+                .flatMap(GroupDecision::source)
+                .flatMap(source -> catalog.map(state -> new Standbys(state, source.configuration())))
+                .ifPresent(standbys -> hosts.removeIf(standbys::has));
         List<GroupDecision> refilled = new ArrayList<>();
         for (GroupDecision decision : decisions) {
             refilled.add(refill(decision, hosts, load));

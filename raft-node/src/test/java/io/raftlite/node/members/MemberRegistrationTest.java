@@ -64,7 +64,7 @@ class MemberRegistrationTest {
                     peers,
                     Runnable::run);
 
-            new MemberRegistration(node, Optional.of(contact), List.of()).register();
+            new MemberRegistration(node, Optional.of(contact), List.of(), false).register();
         }
 
         assertThat(paths)
