@@ -72,6 +72,11 @@ final class ProxyNetwork implements FaultyNetwork {
         }
     }
 
+    /** Delays all data between a node and the others, in each direction. */
+    void delay(String name, long millis) {
+        setAll(name, Link.delayed(millis), true);
+    }
+
     private void setAll(String victim, Link link, boolean isBothWays) {
         for (String peer : names) {
             if (!peer.equals(victim)) {

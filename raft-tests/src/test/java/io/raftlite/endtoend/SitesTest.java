@@ -1,0 +1,143 @@
+package io.raftlite.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.client.ClusterStatus;
+import io.raftlite.client.Groups;
+import io.raftlite.client.RaftClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The layouts of "Networks and sites" on real processes, with 100 ms of delay in each direction between sites. */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class SitesTest {
+    private static final long DELAY_MILLIS = 100;
+    private static final List<String> REGION = List.of("A", "B", "C");
+
+    @TempDir
+    Path directory;
+
+    private RealCluster cluster;
+    private ProxyNetwork network;
+
+    @AfterEach
+    void endAll() throws IOException {
+        cluster.close();
+        network.close();
+    }
+
+    @Test
+    void a_standby_gets_every_group_and_becomes_the_cluster_when_the_region_is_lost() throws Exception {
+        cluster = new RealCluster(directory, 3);
+        cluster.useIds();
+        cluster.prepare("S", "A");
+        network = new ProxyNetwork(cluster);
+        network.delay("S", DELAY_MILLIS);
+        REGION.forEach(name -> start(name, "--groups"));
+        try (RaftClient client = connect("A")) {
+            createAndWrite(client, "early");
+            createAndWrite(client, "deleted");
+            start("S", "--groups", "--standby");
+            awaitStandby(client, "early", "deleted");
+            createAndWrite(client, "late");
+            assertThat(client.admin().deleteGroup("deleted", RunningProcess.LIMIT))
+                    .isTrue();
+            awaitStandby(client, "late");
+            cluster.await(
+                    "the leftovers to go",
+                    () -> client.admin().listGroups().leftovers().isEmpty());
+            assertThat(client.admin().listGroups().all()).allSatisfy(group -> {
+                assertThat(group.members()).extracting(Groups.Node::id).isEqualTo(REGION);
+                assertThat(group.standbys()).extracting(Groups.Node::id).containsExactly("S");
+            });
+        }
+        type("groups", "create", "late", "--on", "A,B,C");
+        assertThat(cluster.client("groups", "move", "late", "A", "S").text()).contains("S is a standby");
+        assertThat(type("groups")).contains("A,B,C,S(standby)");
+        assertThat(cluster.client("doctor").text()).doesNotContain("promote", "no copy");
+
+        for (String name : REGION) {
+            cluster.process(name).kill();
+        }
+        recoverAsTheManualSays();
+
+        try (RaftClient client = connect("S")) {
+            for (String name : List.of("early", "late")) {
+                try (RaftClient group = client.group(name)) {
+                    assertThat(group.get("key").join()).contains(name);
+                    group.set("key", "again").join();
+                }
+            }
+            createAndWrite(client, "new");
+            assertThat(client.admin().listGroups().all())
+                    .allMatch(group -> group.standbys().isEmpty())
+                    .extracting(Groups.Group::name)
+                    .containsExactly("early", "late", "new", Groups.CATALOG);
+        }
+    }
+
+    /** The standby restarts with the flags that it had, as if its operator had forgotten them. */
+    private void recoverAsTheManualSays() throws Exception {
+        for (Readme.Line line : Readme.read("raft-node/docs/networks.md")
+                .section("A standby in another region")
+                .shellLines()) {
+            type(line.words().stream().skip(1).toArray(String[]::new));
+        }
+        cluster.process("S").terminate();
+        start("S", "--groups", "--standby");
+    }
+
+    private void start(String name, String... options) {
+        cluster.options(Stream.concat(Stream.of("--heartbeat", "400ms", "--election-timeout", "2s"), Stream.of(options))
+                .toArray(String[]::new));
+        cluster.start(name);
+    }
+
+    private RaftClient connect(String name) {
+        return RaftClient.builder()
+                .endpoints(List.of(URI.create(cluster.url(name))))
+                .timeout(RunningProcess.LIMIT)
+                .build();
+    }
+
+    private static void createAndWrite(RaftClient client, String name) {
+        assertThat(client.admin().createGroup(name, "store", List.of(), RunningProcess.LIMIT))
+                .isTrue();
+        try (RaftClient group = client.group(name)) {
+            group.set("key", name).join();
+        }
+    }
+
+    /** Waits until the standby has applied all that the leaders of these groups have committed. */
+    private void awaitStandby(RaftClient client, String... groups) {
+        for (String name : groups) {
+            try (RaftClient group = client.group(name)) {
+                cluster.await("the standby to catch up in " + name, () -> {
+                    ClusterStatus status = group.admin().status();
+                    return status.leader().isPresent()
+                            && status.nodes().stream()
+                                    .anyMatch(node -> node.id().equals("S")
+                                            && node.appliedIndex()
+                                                    >= status.leader().get().commitIndex());
+                });
+            }
+        }
+    }
+
+    /** Runs the client, which must succeed, and returns what it prints. */
+    private String type(String... arguments) throws InterruptedException {
+        RunningProcess client = cluster.client(arguments);
+        assertThat(client.exitCode()).as(client.text()).isZero();
+        return client.text();
+    }
+}
