@@ -161,6 +161,14 @@ final class Progress {
                 && (inflight.isEmpty() || inflightBytes < limits.maxInflightBytes());
     }
 
+    /**
+     * Returns whether the next append repeats a probe. It then has no entries: heartbeats may overtake appends, so on a slow
+     * link the first probe is still in flight.
+     */
+    boolean repeatsProbe() {
+        return probing && !inflight.isEmpty();
+    }
+
     /** Returns whether to send an append without entries to find out where the logs agree. */
     boolean needsEmptyAppend() {
         return needsEmptyAppend && !probing && installing.isEmpty();

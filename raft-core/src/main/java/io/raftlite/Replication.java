@@ -188,6 +188,10 @@ final class Replication {
                 probeOrInstall(peer);
                 return;
             }
+            if (progress.repeatsProbe()) {
+                sendEntries(peer, List.of());
+                return;
+            }
             if (from < log.firstCached()) {
                 progress.loading(server.load(from));
                 return;

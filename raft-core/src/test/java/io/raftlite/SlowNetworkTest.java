@@ -78,6 +78,21 @@ class SlowNetworkTest {
                 .isEqualTo(20);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {240, 490})
+    void a_probe_is_repeated_without_its_entries(int roundTripMillis) {
+        TestServer leader = TestServer.leader(3);
+        has(1);
+        leader.raft.disconnected(B);
+        leader.propose(1, "a", "b");
+        losses = 1;
+
+        run(leader, roundTripMillis, 6 * roundTripMillis);
+
+        assertThat(log).hasSize(3);
+        assertThat(asked.get(0).entries()).isEmpty();
+    }
+
     private void has(long... terms) {
         for (long term : terms) {
             log.add(entry(log.size() + 1, term).id());

@@ -44,7 +44,9 @@ final class SendQueue {
         if (Lane.of(message) == Lane.CONTROL) {
             messages.removeIf(older -> older.getClass() == message.getClass());
         }
-        if (messages.isEmpty() || (messages.size() < MAX_MESSAGES && bytes + more <= MAX_BYTES)) {
+        // On a slow link, each heartbeat causes an append without entries. Those must leave room for the others.
+        int maxMessages = more == 0 ? MAX_MESSAGES / 2 : MAX_MESSAGES;
+        if (messages.isEmpty() || (messages.size() < maxMessages && bytes + more <= MAX_BYTES)) {
             messages.add(message);
             bytes += more;
         }
