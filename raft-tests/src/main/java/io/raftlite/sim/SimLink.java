@@ -22,6 +22,7 @@ final class SimLink {
     private @Nullable Faults own;
     private long bytesPerSecond;
     private long busyUntil;
+    private long narrowBytes;
     private long connection;
     private long lateUntil;
 
@@ -126,8 +127,23 @@ final class SimLink {
         if (start - now > MAX_QUEUED_NANOS) {
             return QUEUE_FULL;
         }
+        narrowBytes += bytes;
         busyUntil = start + bytes * 1_000_000_000 / bytesPerSecond;
         return busyUntil - now;
+    }
+
+    /** Returns how long the link is busy with what it has been given. */
+    long backlogNanos(long now) {
+        return Math.max(0, busyUntil - now);
+    }
+
+    boolean isNarrow() {
+        return bytesPerSecond > 0;
+    }
+
+    /** Returns the bytes that have passed the link while it was narrow. */
+    long narrowBytes() {
+        return narrowBytes;
     }
 
     private static long sizeBytes(Message message) {

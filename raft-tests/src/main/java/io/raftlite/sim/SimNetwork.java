@@ -37,7 +37,7 @@ public final class SimNetwork {
         this.observers = observers;
     }
 
-    private SimLink link(NodeId from, NodeId to) {
+    SimLink link(NodeId from, NodeId to) {
         return links.computeIfAbsent(
                 new Direction(from, to),
                 direction -> new SimLink(Lots.with(Lots.with(seed, direction.from.value()), direction.to.value())));

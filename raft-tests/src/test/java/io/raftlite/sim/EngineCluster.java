@@ -28,7 +28,11 @@ final class EngineCluster implements SimWorld {
     private boolean hasFaults = true;
 
     EngineCluster(long seed) {
-        this.settings = EngineSettings.of(seed);
+        this(seed, EngineSettings.of(seed), Limits.of(seed));
+    }
+
+    EngineCluster(long seed, EngineSettings settings, Limits limits) {
+        this.settings = settings;
         this.sockets = new SimSockets(this, new Lots(seed, "sockets"));
         Lots random = new Lots(seed, "groups");
         for (int number = 1; number <= settings.groups(); number++) {
@@ -42,7 +46,7 @@ final class EngineCluster implements SimWorld {
                             groups.stream().findFirst())
                     .machine(Registers::new)
                     .calm(settings.baseline())
-                    .limits(Limits.of(seed))
+                    .limits(limits)
                     .config(config -> config.leaseReads(settings.leases()).sleeps(true))
                     .build();
             group.observers().add(new DeliveryChecker());

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
  */
 final class SimSocket implements SimulatedLinks.Socket {
     private static final long RETRANSMISSION_NANOS = 200 * FaultContext.MILLI;
+    private static final int PACKET_BYTES = 1_460;
 
     /** The marker that follows the last bytes of a closed socket. */
     private static final ByteBuffer FIN = ByteBuffer.allocate(0);
@@ -22,6 +23,7 @@ final class SimSocket implements SimulatedLinks.Socket {
     private final SimMachine host;
     private final SimJvm jvm;
     private final Lots random;
+    private final ArrayDeque<ByteBuffer> unsent = new ArrayDeque<>();
     private final ArrayDeque<Segment> sent = new ArrayDeque<>();
     private final ArrayDeque<ByteBuffer> arrived = new ArrayDeque<>();
     private SimulatedLinks.Events events;
@@ -91,7 +93,39 @@ final class SimSocket implements SimulatedLinks.Socket {
         }
     }
 
+    /** On a narrow link, a long write goes packet by packet, so that the packets of other connections get in between. */
     private void send(ByteBuffer bytes) {
+        if (!unsent.isEmpty()) {
+            unsent.add(bytes);
+        } else if (bytes.remaining() > PACKET_BYTES && link().isNarrow()) {
+            unsent.add(bytes);
+            sendPacket();
+        } else {
+            transmit(bytes);
+        }
+    }
+
+    private SimLink link() {
+        return world.network().link(host.id(), peer.host.id());
+    }
+
+    private void sendPacket() {
+        ByteBuffer next = unsent.peek();
+        if (next == null) {
+            return;
+        }
+        if (next.remaining() > PACKET_BYTES && link().isNarrow()) {
+            transmit(next.slice(next.position(), PACKET_BYTES));
+            next.position(next.position() + PACKET_BYTES);
+        } else {
+            transmit(unsent.remove());
+        }
+        if (!unsent.isEmpty()) {
+            world.eventQueue().in(link().backlogNanos(world.eventQueue().now()), this::sendPacket);
+        }
+    }
+
+    private void transmit(ByteBuffer bytes) {
         long delayNanos =
                 world.network().streamDelay(host.id(), peer.host.id(), bytes.remaining(), RETRANSMISSION_NANOS);
         sent.add(new Segment(bytes, world.eventQueue().now() + delayNanos));
@@ -153,6 +187,7 @@ final class SimSocket implements SimulatedLinks.Socket {
     /** Drops the connection at this end, without notifying the other one. The process reads what has arrived before. */
     void forget() {
         isForgotten = true;
+        unsent.clear();
         sent.clear();
         arrived.add(FIN);
         jvm.enterIn(0, this::read);
