@@ -471,7 +471,7 @@ final class Leader extends Role {
      */
     private NodeId successor() {
         return transferTarget().isNone()
-                ? replication.bestSuccessor().map(PeerState::id).orElse(NodeId.NONE)
+                ? replication.plannedSuccessor().map(PeerState::id).orElse(NodeId.NONE)
                 : transferTarget();
     }
 

@@ -97,6 +97,11 @@ final class PeerState {
         return catchUp;
     }
 
+    /** Returns up to which index the peer is known to have our log and to have applied it; 0 if it has reported nothing. */
+    long servedIndex() {
+        return Math.min(progress.matchIndex(), catchUp.appliedIndex().orElse(0));
+    }
+
     boolean votes() {
         return votes;
     }

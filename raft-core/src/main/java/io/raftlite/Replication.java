@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Makes the logs of the peers equal to the leader's: what to send them, and what their responses mean. Raft paper §5.3
@@ -24,6 +25,10 @@ final class Replication {
 
     /** Like {@link #LOST_TIMEOUTS}, for a peer that has a part of a snapshot, which another offer would make useless. */
     private static final long LOST_DOWNLOAD_TIMEOUTS = 240;
+
+    private static final Comparator<PeerState> BY_LOG =
+            Comparator.comparingLong(peer -> peer.progress().matchIndex());
+    private static final Comparator<PeerState> BY_STATE = Comparator.comparingLong(PeerState::servedIndex);
 
     private final Server server;
     private final ReadQueue reads;
@@ -123,19 +128,26 @@ final class Replication {
         return Math.max(server.cursor().appliedIndex(), noOpIndex);
     }
 
-    /** Returns the reachable voter that has most of our log. */
+    /** Returns the reachable voter that has most of our log, for a leader that cannot wait until one has caught up. */
     Optional<PeerState> bestSuccessor() {
         return bestSuccessor(peer -> true);
     }
 
     /** Like {@link #bestSuccessor()}, among the peers that meet a condition. */
     Optional<PeerState> bestSuccessor(Predicate<PeerState> condition) {
+        return reachableVoters().filter(condition).max(BY_LOG.thenComparing(BY_STATE));
+    }
+
+    /** Returns the reachable voter that can serve soonest. A transfer sends it the rest of the log, but cannot make it apply faster. */
+    Optional<PeerState> plannedSuccessor() {
+        return reachableVoters().max(BY_STATE.thenComparing(BY_LOG));
+    }
+
+    private Stream<PeerState> reachableVoters() {
         long limit = server.electionTimeoutNanos();
         long now = server.now();
         return peers.values().stream()
-                .filter(peer -> server.configuration().isIncomingVoter(peer.id()) && peer.contactAgeNanos(now) < limit)
-                .filter(condition)
-                .max(Comparator.comparingLong(peer -> peer.progress().matchIndex()));
+                .filter(peer -> server.configuration().isIncomingVoter(peer.id()) && peer.contactAgeNanos(now) < limit);
     }
 
     /**

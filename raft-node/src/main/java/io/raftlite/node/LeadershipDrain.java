@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
-import io.raftlite.Status;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.SerialTask;
@@ -23,9 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,8 +54,6 @@ final class LeadershipDrain implements DrainRoutes.Node {
     private static final int PRIORITY = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int BACKOFF_TIMEOUTS = 5;
-    /** Under load, the slower follower always lacks some committed entries. */
-    private static final long MAX_LAG = 10_000;
 
     private final NodeConfig config;
     private final DiskBudget disk;
@@ -179,19 +174,11 @@ final class LeadershipDrain implements DrainRoutes.Node {
         if (!isDrained || System.nanoTime() - nextNanos < 0) {
             return;
         }
-        Map<String, Boolean> takers = new HashMap<>();
+        Successors successors = new Successors(config, this::ask);
         List<CompletableFuture<?>> transfers = new ArrayList<>();
         for (Group group : led().toList()) {
-            List<NodeId> successors = upToDateVoters(group.engine.status())
-                    .filter(id -> group.engine
-                            .address(id)
-                            .filter(url -> takers.computeIfAbsent(
-                                    url.getRawAuthority(), node -> ask(url).filter(Peer::takesLeadership)
-                                            .isPresent()))
-                            .isPresent())
-                    .toList();
-            if (!successors.isEmpty() && group.engine.status().transferTarget().isNone()) {
-                NodeId successor = successors.get(transfers.size() % successors.size());
+            NodeId successor = successors.of(group.engine);
+            if (!successor.isNone() && group.engine.status().transferTarget().isNone()) {
                 transfers.add(group.callContext.execute(new Call.Transfer(successor)));
             }
         }
@@ -203,14 +190,5 @@ final class LeadershipDrain implements DrainRoutes.Node {
                     logger.info("{} [LEADER] could not transfer a leadership: {}", config.name(), failure.getMessage());
                     return null;
                 });
-    }
-
-    private Stream<NodeId> upToDateVoters(Status status) {
-        return status.peers().stream()
-                .filter(peer -> status.configuration().isVoter(peer.id())
-                        && peer.silenceNanos() < config.electionTimeout().toNanos()
-                        && !peer.installing()
-                        && peer.matchIndex() >= status.commitIndex() - MAX_LAG)
-                .map(Status.Peer::id);
     }
 }

@@ -159,15 +159,18 @@ final class Shutdown {
     /** Requests are still accepted meanwhile: the ones that the successor must execute go to it. */
     private void transferLeadership() throws InterruptedException {
         List<CompletableFuture<Status>> successors = new ArrayList<>();
+        Successors willing = new Successors(host.config(), host.drain()::ask);
         for (Group group : groups) {
             Status status = group.engine.status();
             // A group that has halted sends nothing any more.
             if (!group.lifecycle.isStopping()
                     && status.isLeader()
                     && status.configuration().voters().size() > 1) {
+                // If no node takes leaderships, the core chooses: any voter is better than an election.
+                NodeId successor = willing.of(group.engine);
                 successors.add(group.engine.await(
                         next -> !next.isLeader() && !next.leader().isNone(), timeout));
-                var unused = group.callContext.execute(new Call.Transfer(NodeId.NONE));
+                var unused = group.callContext.execute(new Call.Transfer(successor));
             }
         }
         if (!completes(allOf(successors), timeout.plusMillis(100))) {
