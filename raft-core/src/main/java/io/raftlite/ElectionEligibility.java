@@ -12,6 +12,9 @@ final class ElectionEligibility {
     private boolean contacted;
     private long contactNanos;
 
+    /** Since when this server, with priority 0 and without a leader, refuses voters because its log is more complete. */
+    private long blocksSinceNanos = NEVER;
+
     ElectionEligibility(Server server) {
         this.server = server;
     }
@@ -21,17 +24,45 @@ final class ElectionEligibility {
         copy.parked = parked;
         copy.contacted = contacted;
         copy.contactNanos = contactNanos;
+        copy.blocksSinceNanos = blocksSinceNanos;
         return copy;
     }
 
+    void hash(StateHash hash, long now) {
+        hash.add(parked).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
+    }
+
     /**
-     * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0,
-     * was not removed, and is bound by no lease promise. During a {@link Recovery} the configured priority does not count, because
-     * only the most complete log can win. A limit of 0 does: with it a node holds back a copy that may be outdated.
+     * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0, was not
+     * removed, and is bound by no lease promise. The configured priority does not count if only the most complete log can win: during
+     * a {@link Recovery}, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds back a copy that
+     * may be outdated.
      */
     boolean mayCampaign(long now) {
-        boolean isWilling = (server.recovery().isInProgress() ? server.priorityLimit() : server.priority()) > 0;
+        boolean isNeeded = server.recovery().isInProgress() || isLastResort(now);
+        boolean isWilling = (isNeeded ? server.priorityLimit() : server.priority()) > 0;
         return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
+    }
+
+    /** Records that a voter's pre-vote is refused only because our log is more complete. */
+    void blocked(long now) {
+        if (server.config().priority() == 0 && blocksSinceNanos == NEVER) {
+            blocksSinceNanos = now;
+        }
+    }
+
+    /**
+     * Returns whether this server has priority 0, and must lead for a moment, because its log has kept the others from winning for
+     * two election timeouts. A priority only decides who asks for votes, so no guarantee depends on it.
+     *
+     * <pre>
+     *   A   1 2   was the leader, and is down
+     *   B   1     needs the vote of C, and does not get it
+     *   C   1 2   has priority 0; it wins, brings B up to date, and hands over
+     * </pre>
+     */
+    boolean isLastResort(long now) {
+        return blocksSinceNanos != NEVER && now - blocksSinceNanos >= 2 * server.electionTimeoutNanos();
     }
 
     /**
@@ -132,6 +163,7 @@ final class ElectionEligibility {
     void contacted(long now) {
         parked = false;
         contacted = true;
+        blocksSinceNanos = NEVER;
         contactNanos = now;
     }
 

@@ -6,6 +6,7 @@ import io.raftlite.Message.Heartbeat;
 import io.raftlite.Message.HeartbeatResponse;
 import io.raftlite.Message.InstallSnapshot;
 import io.raftlite.Message.InstallSnapshotResponse;
+import io.raftlite.Message.PreVoteRequest;
 import io.raftlite.Message.PreVoteResponse;
 import io.raftlite.Message.ReadIndexRequest;
 import io.raftlite.Message.ReadIndexResponse;
@@ -259,6 +260,16 @@ final class Follower extends Role {
             server.eligibility().removedAt(response.removedAt().index());
         }
         challenge.on(response);
+    }
+
+    /** A server that is the last resort does not let the cluster wait for the rest of its long timeout. */
+    @Override
+    public void on(PreVoteRequest request) {
+        super.on(request);
+        long now = server.now();
+        if (server.eligibility().isLastResort(now) && server.eligibility().mayCampaign(now)) {
+            deadlineNanos = Math.min(deadlineNanos, now);
+        }
     }
 
     private boolean acceptLeader(Envelope request) {

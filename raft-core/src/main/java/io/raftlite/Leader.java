@@ -592,6 +592,7 @@ final class Leader extends Role {
         long now = server.now();
         if (server.jump() == null) {
             membership.proceed(now);
+            handOverIfLastResort(now);
         }
         boolean hasSentToAll = !replication.peers().isEmpty();
         for (PeerState peer : replication.peers()) {
@@ -604,6 +605,16 @@ final class Leader extends Role {
             heartbeat(server.now());
         } else if (hasSentToAll) {
             postponeHeartbeat(now);
+        }
+    }
+
+    /** Ends the leadership of a server with priority 0 as soon as another voter has applied the log of its election. */
+    private void handOverIfLastResort(long now) {
+        if (server.eligibility().isLastResort(now) && !server.founding().isInProgress()) {
+            replication
+                    .plannedSuccessor()
+                    .filter(peer -> peer.servedIndex() >= noOpIndex)
+                    .ifPresent(peer -> transfer.volunteer(peer.id()));
         }
     }
 

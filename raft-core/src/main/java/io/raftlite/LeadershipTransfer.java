@@ -25,12 +25,14 @@ final class LeadershipTransfer {
     }
 
     private static final long NEVER = Long.MAX_VALUE;
+    private static final int PAUSE_TIMEOUTS = 5;
 
     private final Server server;
     private Optional<Pending> pending = Optional.empty();
     private boolean sentTimeoutNow;
     private boolean repeating;
     private boolean everSentTimeoutNow;
+    private long volunteeredNanos = NEVER;
 
     LeadershipTransfer(Server server) {
         this.server = server;
@@ -42,11 +44,13 @@ final class LeadershipTransfer {
         copy.sentTimeoutNow = sentTimeoutNow;
         copy.repeating = repeating;
         copy.everSentTimeoutNow = everSentTimeoutNow;
+        copy.volunteeredNanos = volunteeredNanos;
         return copy;
     }
 
     void hash(StateHash hash, long now) {
         hash.add(sentTimeoutNow).add(repeating).add(everSentTimeoutNow);
+        hash.add(volunteeredNanos == NEVER ? NEVER : now - volunteeredNanos);
         pending.ifPresent(transfer -> {
             transfer.requests.forEach(hash::add);
             hash.add(transfer.target).add(transfer.deadlineNanos - now);
@@ -78,8 +82,22 @@ final class LeadershipTransfer {
         }
         long deadline = pending.map(Pending::deadlineNanos).orElse(server.now() + server.electionTimeoutNanos());
         abort("a later request transfers leadership to " + target + " instead");
-        server.logger().info(Tag.ELECTION, "hands leadership over to {}", target);
-        pending = Optional.of(new Pending(List.of(request), target, deadline));
+        begin(new Pending(List.of(request), target, deadline));
+    }
+
+    /** Begins a transfer that nobody has requested, unless one is in progress or was tried lately: proposals pause during each. */
+    void volunteer(NodeId target) {
+        long now = server.now();
+        long timeout = server.electionTimeoutNanos();
+        if (pending.isEmpty() && (volunteeredNanos == NEVER || now - volunteeredNanos >= PAUSE_TIMEOUTS * timeout)) {
+            volunteeredNanos = now;
+            begin(new Pending(List.of(), target, now + timeout));
+        }
+    }
+
+    private void begin(Pending transfer) {
+        server.logger().info(Tag.ELECTION, "hands leadership over to {}", transfer.target);
+        pending = Optional.of(transfer);
         sentTimeoutNow = false;
     }
 

@@ -20,7 +20,8 @@ import java.util.Optional;
  *     should be the same at all servers of a cluster. A lease lasts at most half a second, so the heartbeat interval
  *     must be shorter. Before a server starts without this setting, it must be down for that long
  * @param priority from 0 to 100: with a lower one, this server waits longer before an election, so that others go
- *     first; with 0 it runs for leader only in a leadership transfer
+ *     first; with 0 it runs for leader only in a leadership transfer, or if its log keeps the others from winning; it then
+ *     hands over as soon as one has caught up
  * @param snapshotBytes how many bytes of entries {@code Replica} applies before the next snapshot, but at least half of
  *     the last snapshot's size
  * @param requestTimeout how long a request of {@code Replica} may stay open before its outcome is reported as unknown

@@ -141,7 +141,8 @@ final class Server {
     void hash(StateHash hash) {
         long now = now();
         envelopes.hash(hash);
-        hash.add(term).add(votedFor).add(loadId).add(lastWriteNanos).add(eligibility.isParked());
+        hash.add(term).add(votedFor).add(loadId).add(lastWriteNanos);
+        eligibility.hash(hash, now);
         hash.add(priorityLimit)
                 .add(founding.isAllowed())
                 .add(founding.isSuccessor())

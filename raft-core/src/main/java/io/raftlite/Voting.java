@@ -165,11 +165,15 @@ final class Voting {
     boolean handle(PreVoteRequest request) {
         long now = server.now();
         NodeId sender = request.envelope().from();
-        boolean granted = request.term() > server.term()
-                && (request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now))
-                && server.eligibility().mayVoteFor(request.envelope(), request.lastLog())
+        boolean isUpToDate =
+                request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now);
+        boolean isFree = server.eligibility().mayVoteFor(request.envelope(), request.lastLog())
                 && server.outbox().isTermDurable()
                 && !sticksToLeader(sender, now);
+        boolean granted = request.term() > server.term() && isUpToDate && isFree;
+        if (!isUpToDate && isFree && server.configuration().isVoter(sender)) {
+            server.eligibility().blocked(now);
+        }
         server.logger()
                 .debug(
                         Tag.VOTE,

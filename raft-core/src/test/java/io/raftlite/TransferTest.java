@@ -18,6 +18,7 @@ import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status.RoleName;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Transfers of leadership: at the leader, at the target, and at the voters. */
@@ -260,6 +261,53 @@ class TransferTest {
         target.receive(new TimeoutNow(target.from(B), 1));
 
         assertThat(target.status().role()).isEqualTo(RoleName.CANDIDATE);
+    }
+
+    @Test
+    void a_transfer_without_a_target_goes_to_the_voter_that_has_applied_most() {
+        for (NodeId current : List.of(B, C)) {
+            TestServer leader = TestServer.leader(3);
+            leader.propose(1, "a", "b");
+            leader.runUntilIdle(B, C);
+            leader.applied(B, 0, OptionalLong.of(1));
+            leader.applied(C, 0, OptionalLong.of(1));
+            leader.applied(current, 0, OptionalLong.of(leader.status().lastIndex()));
+
+            leader.raft.transferLeadership(9, NodeId.NONE);
+
+            assertThat(leader.status().transferTarget()).isEqualTo(current);
+        }
+    }
+
+    @Test
+    void a_last_resort_whose_successor_does_not_take_over_serves_between_its_attempts() {
+        TestServer server = TestServer.of(settings().priority(0).build(), 3, 1, NodeId.NONE, 1);
+        server.advance(Duration.ofSeconds(1));
+        server.receive(new Message.PreVoteRequest(server.from(B), 2, EntryId.ZERO));
+        server.advance(Duration.ofSeconds(1));
+        server.elected().runUntilIdle(B);
+        server.applied(B, 0, OptionalLong.of(server.status().lastIndex()));
+        assertThat(server.status().transferTarget()).isEqualTo(B);
+
+        server.live(Duration.ofSeconds(1), B);
+        server.applied(B, 0, OptionalLong.of(server.status().lastIndex()));
+        assertThat(server.status().transferTarget()).isEqualTo(NodeId.NONE);
+
+        server.live(Duration.ofSeconds(2), B);
+        server.applied(B, 0, OptionalLong.of(server.status().lastIndex()));
+        assertThat(server.status().transferTarget()).isEqualTo(B);
+    }
+
+    @Test
+    void a_last_resort_whose_priority_is_limited_to_0_starts_no_election() {
+        TestServer server = TestServer.of(settings().priority(0).build(), 3, 1, NodeId.NONE, 1);
+        server.raft.limitPriority(0);
+        for (int i = 0; i < 10; i++) {
+            server.advance(Duration.ofSeconds(1));
+            server.receive(new Message.PreVoteRequest(server.from(B), 2, EntryId.ZERO));
+        }
+
+        assertThat(server.sent(Message.PreVoteRequest.class)).isEmpty();
     }
 
     @Test

@@ -77,6 +77,57 @@ class LeadershipScenariosTest {
         cluster.awaitCalm();
     }
 
+    private static Simulation withTieBreaker(int size, String id) {
+        return Simulation.of(size)
+                .machine(Registers::new)
+                .config(config -> config.build().self().equals(NodeId.of(id)) ? config.priority(0) : config)
+                .start();
+    }
+
+    @Test
+    void a_tie_breaker_with_the_longest_log_brings_a_voter_up_to_date_and_hands_over() {
+        Simulation cluster = withTieBreaker(3, "C");
+        SimServer old = elect(cluster, "A");
+        isolate(cluster, cluster.server("B"));
+        write(cluster, "set x 1");
+        old.crash();
+        cluster.network().heal();
+
+        cluster.awaitUntil("C leads", cluster.server("C")::isLeader);
+        cluster.awaitUntil("B leads", cluster.server("B")::isLeader);
+
+        assertThat(number(cluster.await(read(cluster.server("B"), Consistency.LINEARIZABLE))))
+                .isOne();
+        cluster.run(millis(10_000));
+        assertThat(cluster.server("B").status().term()).isEqualTo(3);
+    }
+
+    @Test
+    void a_tie_breaker_starts_no_election_if_another_voter_can_win() {
+        Simulation cluster = withTieBreaker(5, "E");
+        SimServer old = elect(cluster, "A");
+        isolate(cluster, cluster.server("B"));
+        write(cluster, "set x 1");
+        old.crash();
+        cluster.network().heal();
+
+        SimServer next = cluster.awaitLeader();
+        cluster.run(millis(10_000));
+
+        assertThat(next.id()).isNotEqualTo(NodeId.of("E"));
+        assertThat(next.isLeader()).isTrue();
+    }
+
+    @Test
+    void a_tie_breaker_keeps_a_leadership_that_was_handed_to_it() {
+        Simulation cluster = withTieBreaker(3, "C");
+        cluster.await(elect(cluster, "A").transfer(NodeId.of("C")));
+
+        cluster.run(millis(10_000));
+
+        assertThat(cluster.server("C").isLeader()).isTrue();
+    }
+
     @Test
     void a_server_that_lags_is_brought_up_before_it_gets_timeout_now() {
         Simulation cluster = registers().start();
