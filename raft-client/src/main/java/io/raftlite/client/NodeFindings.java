@@ -47,6 +47,15 @@ final class NodeFindings {
                     "the scheduled backups of " + name + " fail: " + report.text("failingBackup"),
                     "check the directory of --backups at " + name + ": its mount, its permissions and its free space");
         }
+        for (JsonObject member : Json.objects(report.json(), "members")) {
+            if (Json.isTrue(member, "upgradeRefused")) {
+                findings.add(new Finding(
+                        false,
+                        "a proxy at " + Json.string(member, "url") + " refuses to upgrade the connections of " + name
+                                + ", so each message is a request of its own, which is slow",
+                        "let it pass the headers Connection and Upgrade over HTTP/1.1, or let it forward TCP"));
+            }
+        }
         return findings;
     }
 

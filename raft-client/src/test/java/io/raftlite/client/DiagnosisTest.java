@@ -562,6 +562,17 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_proxy_that_refuses_the_upgrade_is_named() {
+        String members = ABC.replace("\"id\":\"C\"", "\"upgradeRefused\":true,\"id\":\"C\"");
+
+        assertThat(findings(
+                        node("A", "leader", members, ""),
+                        node("B", "follower", ABC, ""),
+                        node("C", "follower", ABC, "")))
+                .startsWith("remark: a proxy at http://C:1 refuses to upgrade the connections of A");
+    }
+
+    @Test
     void failing_backups_are_a_problem() {
         StatusReport failing = node("B", "follower", ABC, ",\"failingBackup\":\"no space in /backups\"");
 

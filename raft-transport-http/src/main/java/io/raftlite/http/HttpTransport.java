@@ -358,12 +358,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     /** Returns what is known of each peer, sorted by id. */
     public List<PeerStatus> peers() {
-        return peers.values().stream().map(peer -> peer.health().status()).toList();
+        return peers.values().stream().map(Peer::status).toList();
     }
 
     /** Returns what is known about one peer; empty if it is none. */
     public Optional<PeerStatus> status(NodeId id) {
-        return peer(id).map(peer -> peer.health().status());
+        return peer(id).map(Peer::status);
     }
 
     /**

@@ -73,6 +73,10 @@ final class Peer {
         return health;
     }
 
+    PeerStatus status() {
+        return health.status(sender.isUpgradeRefused());
+    }
+
     AddressResolver resolver() {
         return resolver;
     }

@@ -11,6 +11,8 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.undertow.util.AttachmentKey;
+import io.undertow.util.HeaderMap;
+import io.undertow.util.Headers;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.util.Arrays;
@@ -134,7 +136,7 @@ public final class PeerHandler implements HttpHandler {
             Responder.noResponse(exchange);
         } else {
             open.add(exchange, message, peer.isPresent());
-            if (Lane.of(message) == Lane.CONTROL && peer.isPresent()) {
+            if (Lane.of(message) == Lane.CONTROL && peer.isPresent() && isDirect(exchange)) {
                 watch(exchange.getConnection(), peer.get(), headers);
             }
         }
@@ -143,6 +145,17 @@ public final class PeerHandler implements HttpHandler {
         if (transport.isClosed()) {
             open.close();
         }
+    }
+
+    /**
+     * Returns whether the connection of a request is that of the peer's process. A proxy closes its connections when it likes. Every
+     * release sends {@code Connection: Keep-Alive}, which holds for one hop: a proxy removes it, or at least adds a header of its own.
+     */
+    private static boolean isDirect(HttpServerExchange exchange) {
+        HeaderMap headers = exchange.getRequestHeaders();
+        return "keep-alive".equalsIgnoreCase(headers.getFirst(Headers.CONNECTION))
+                && Stream.of(Headers.VIA, Headers.FORWARDED, Headers.X_FORWARDED_FOR)
+                        .noneMatch(headers::contains);
     }
 
     private void watch(ServerConnection connection, Peer peer, WireHeaders headers) {

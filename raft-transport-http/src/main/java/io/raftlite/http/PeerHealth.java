@@ -53,9 +53,14 @@ final class PeerHealth {
         this.url = url;
     }
 
-    synchronized PeerStatus status() {
+    synchronized PeerStatus status(boolean isUpgradeRefused) {
         return new PeerStatus(
-                id, url, name, reach == Reachability.REACHABLE, lastRefusal.isEmpty() ? requestRefused : lastRefusal);
+                id,
+                url,
+                name,
+                reach == Reachability.REACHABLE,
+                lastRefusal.isEmpty() ? requestRefused : lastRefusal,
+                isUpgradeRefused);
     }
 
     /** Sets the peer's new address; what was known about the old one is forgotten. */

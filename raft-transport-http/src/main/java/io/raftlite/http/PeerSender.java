@@ -90,6 +90,11 @@ final class PeerSender {
         return true;
     }
 
+    /** Returns whether requests go as JSON to a peer that has links, which shows a proxy that upgrades no connections. */
+    boolean isUpgradeRefused() {
+        return json != null && hasLinks && wire == Wire.STREAM;
+    }
+
     /** Called when the peer has accepted a channel. */
     synchronized void stopJson() {
         JsonSender jsonSender = json;

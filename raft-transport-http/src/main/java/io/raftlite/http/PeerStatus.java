@@ -9,5 +9,12 @@ import java.net.URI;
  * @param name its display name, learned from its messages; empty until the first one
  * @param reachable whether the last event was a message, not a failure
  * @param lastRefusal why it refuses our messages, or this node its responses, and what to fix; empty if they are accepted
+ * @param upgradeRefused whether messages to it go as JSON although it has links, because something in between refuses the upgrade
  */
-public record PeerStatus(NodeId id, URI url, String name, boolean reachable, String lastRefusal) {}
+public record PeerStatus(
+        NodeId id, URI url, String name, boolean reachable, String lastRefusal, boolean upgradeRefused) {
+    /** Describes a peer to which no upgrade is refused. */
+    public PeerStatus(NodeId id, URI url, String name, boolean reachable, String lastRefusal) {
+        this(id, url, name, reachable, lastRefusal, false);
+    }
+}

@@ -268,7 +268,8 @@ record Refusal(int status, String code, String title, String detail, String hint
                 "upgrade-required",
                 "Upgrade required",
                 "a stream between nodes is a connection of HTTP/1.1 that is upgraded to " + protocol,
-                "send Connection: upgrade and Upgrade: " + protocol + ", or use /append_entries and the like");
+                "if a proxy is between the nodes, let it pass the headers Connection: upgrade and Upgrade: "
+                        + protocol);
     }
 
     /** Returns a refusal that the sender can do nothing about but wait. */

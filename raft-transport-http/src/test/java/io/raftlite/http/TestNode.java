@@ -42,7 +42,7 @@ final class TestNode implements Inbox, AutoCloseable {
     /** The port and links that are closed with this node. */
     private final Optional<TestLinks> own;
 
-    private volatile HttpHandler handler;
+    volatile HttpHandler handler;
     private HttpTransport transport;
     private NodeId id = NodeId.NONE;
 

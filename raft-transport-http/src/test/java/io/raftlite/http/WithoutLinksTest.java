@@ -9,6 +9,7 @@ import io.raftlite.NodeId;
 import io.raftlite.http.codec.FrameWriter;
 import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.WireHeaders;
+import io.undertow.util.HttpString;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** B behaves like a plain node of release 1.1: it does not know the paths of links, and opens streams. */
@@ -58,6 +60,35 @@ class WithoutLinksTest {
         assertThat(List.of(Await.next(b.received), Await.next(b.received)))
                 .containsExactlyInAnyOrder(heartbeat(a, b, 1), append(a, b, 2));
         assertThat(a.peer().lastRefusal()).isEmpty();
+    }
+
+    @Test
+    void a_refused_upgrade_to_a_node_with_links_is_reported_until_it_succeeds() {
+        downgrade(426);
+        Await.until("it is reported", () -> isSentAsJson() && a.peer().upgradeRefused());
+
+        Links.PATHS.forEach(b.port::unserve);
+
+        Await.until(
+                "it is no longer reported", () -> !isSentAsJson() && !a.peer().upgradeRefused());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Connection, close", "X-Forwarded-For, 127.0.0.1"})
+    void the_end_of_a_connection_of_a_proxy_is_no_disconnect(String header, String value) throws InterruptedException {
+        downgrade(426);
+        b.port.serve("/append_entries", exchange -> {
+            exchange.getRequestHeaders().put(new HttpString(header), value);
+            exchange.setPersistent(false);
+            b.handler.handleRequest(exchange);
+        });
+
+        for (int nonce = 1; nonce <= 10; nonce++) {
+            a.send(heartbeat(a, b, nonce));
+            Await.next(a.received);
+        }
+
+        assertThat(b.disconnected).isEmpty();
     }
 
     @Test

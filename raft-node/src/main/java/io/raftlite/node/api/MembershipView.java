@@ -124,7 +124,8 @@ public final class MembershipView implements ResponseContext {
                 .put("self", self)
                 .put("leader", member.id().equals(status.leader()))
                 .put("reachable", self || (peer != null && peer.reachable()))
-                .putIf(!refusal.isEmpty(), "refusal", refusal);
+                .putIf(!refusal.isEmpty(), "refusal", refusal)
+                .putIf(peer != null && peer.upgradeRefused(), "upgradeRefused", true);
         if (self) {
             return json.add(progress(status, status.durableIndex(), 0)).put("appliedIndex", status.appliedIndex());
         }
