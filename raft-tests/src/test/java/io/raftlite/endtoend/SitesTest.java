@@ -86,6 +86,36 @@ class SitesTest {
         }
     }
 
+    @Test
+    void a_tie_breaker_with_the_only_copy_of_a_write_hands_it_to_the_surviving_site() throws Exception {
+        cluster = new RealCluster(directory, 3);
+        cluster.useIds();
+        network = new ProxyNetwork(cluster);
+        REGION.forEach(name -> network.delay(name, DELAY_MILLIS));
+        start("A");
+        start("C", "--priority", "0");
+        try (RaftClient client = connect("A")) {
+            start("B");
+            client.set("key", "seen by all").join();
+            cluster.awaitApplied(
+                    "B", cluster.status("A").orElseThrow().get("commitIndex").getAsLong());
+            cluster.process("B").kill();
+            client.set("key", "missed by B").join();
+        }
+
+        cluster.process("A").kill();
+        start("B");
+
+        cluster.await("B to lead", () -> cluster.status("B")
+                .filter(status -> status.get("role").getAsString().equals("leader"))
+                .isPresent());
+        try (RaftClient client = connect("B")) {
+            assertThat(client.get("key").join()).contains("missed by B");
+            client.set("key", "written at B").join();
+        }
+        assertThat(cluster.awaitLeader()).isEqualTo("B");
+    }
+
     /** The standby restarts with the flags that it had, as if its operator had forgotten them. */
     private void recoverAsTheManualSays() throws Exception {
         for (Readme.Line line : Readme.read("raft-node/docs/networks.md")
