@@ -218,6 +218,9 @@ final class LifecycleDoctor {
                     || !members.equals(entry.members().addresses().keySet())) {
                 return "an operation does not end: " + entry;
             }
+            if (run.standby().filter(node -> !members.contains(node.value())).isPresent()) {
+                return "the standby lacks a group: " + entry;
+            }
         }
         return operator.liveGroups().stream()
                 .filter(group -> !isBeyondRepair(group))

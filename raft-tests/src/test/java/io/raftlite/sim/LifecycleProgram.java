@@ -98,6 +98,9 @@ final class LifecycleProgram {
         if (host.contact() == null && run.initialBackup().isPresent()) {
             builder.restore(store(run.initialBackup().get()));
         }
+        if (settings.hasStandby() && id.equals(LifecycleSettings.STANDBY)) {
+            builder.standby();
+        }
         return builder.data(MemoryVolume.DATA)
                 .electionTimeout(settings.electionTimeout())
                 .heartbeat(settings.electionTimeout().dividedBy(3))

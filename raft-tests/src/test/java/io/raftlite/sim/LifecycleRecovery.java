@@ -80,8 +80,9 @@ final class LifecycleRecovery {
             return;
         }
         hasBegun = true;
-        boolean missesMove = !run.settings().isPlain() && random.happens(0.3);
-        chooseSurvivors(missesMove);
+        Optional<NodeId> standby = run.standby().filter(node -> random.happens(0.7));
+        boolean missesMove = standby.isEmpty() && !run.settings().isPlain() && random.happens(0.3);
+        standby.ifPresentOrElse(survivors::add, () -> chooseSurvivors(missesMove));
         if (missesMove) {
             moveToLostNodes();
         } else {
@@ -98,6 +99,7 @@ final class LifecycleRecovery {
             }
             awaitWrites(operation);
             run.count("operation " + operation);
+            run.count(LifecycleSituation.STANDBY_RECOVERED, standby.isPresent());
         }
         isRecovering = false;
         hasBegun = false;

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import static io.raftlite.sim.FaultContext.MILLI;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
 import java.util.ArrayList;
@@ -101,6 +102,19 @@ final class LifecycleRun implements SimWorld {
             NodeId contact = number < settings.founders() ? null : NodeId.of(random.oneOf(settings.founderIds()));
             host.install(contact, random.between(0, random.happens(0.1) ? lateNanos : 2 * SECOND));
         }
+        if (settings.hasStandby()) {
+            host(NodeId.of(LifecycleSettings.STANDBY))
+                    .install(NodeId.of(random.oneOf(settings.founderIds())), random.between(0, 10 * SECOND));
+        }
+    }
+
+    /** Returns the standby, if it is a member, and neither an operator nor a recovery has given it a vote. */
+    Optional<NodeId> standby() {
+        return checker.root()
+                .committed
+                .member(NodeId.of(LifecycleSettings.STANDBY))
+                .filter(member -> settings.hasStandby() && member.kind() == Member.Kind.LEARNER)
+                .map(Member::id);
     }
 
     /** Returns the file in the {@code --restore} of the founders. */
@@ -149,6 +163,7 @@ final class LifecycleRun implements SimWorld {
         LifecycleDoctor doctor = new LifecycleDoctor(this);
         if (doctor.awaitRest()) {
             count(LifecycleSituation.CLUSTER_AT_REST, true);
+            count(LifecycleSituation.STANDBY_AT_REST, standby().isPresent());
             for (GroupHistory group : operator.liveGroups()) {
                 if (!group.name.equals(Catalog.NAME) && !doctor.isBeyondRepair(group)) {
                     GroupCopy copy =

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * long chains of a few kinds occur. Groce et al.: Swarm Testing, ISSTA 2012.
  *
  * @param joiners how many nodes join at the start
+ * @param hasStandby whether the node {@link #STANDBY} joins at the start, and is a standby whenever it joins
  * @param isPlain whether each node is a {@code RaftNode} without groups
  * @param names the names of the run-time groups
  * @param fixedNodes the nodes whose program starts the group {@code fixedName} by itself
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 record LifecycleSettings(
         int founders,
         int joiners,
+        boolean hasStandby,
         boolean isPlain,
         List<String> names,
         String fixedName,
@@ -62,6 +64,8 @@ record LifecycleSettings(
     /** The founders come first. There are few ids, so that they are used again. */
     static final List<String> IDS = List.of("A", "B", "C", "D", "E", "F");
 
+    static final String STANDBY = "F";
+
     static final long SECOND = 1_000 * FaultContext.MILLI;
 
     static LifecycleSettings of(long seed) {
@@ -90,6 +94,7 @@ record LifecycleSettings(
         return new LifecycleSettings(
                 founders,
                 nodes - founders,
+                new Lots(seed, "standby").happens(0.2),
                 isPlain,
                 random.oneOf(List.of(List.of("x"), List.of("x"), List.of("x", "y"), List.of("x", "y", "z"))),
                 random.oneOf(List.of("x", "x", "fixed")),
