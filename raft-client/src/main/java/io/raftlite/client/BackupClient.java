@@ -31,6 +31,7 @@ import okio.HashingSource;
 /** Transfers one backup from or to a cluster without holding it in memory. */
 final class BackupClient {
     private static final int MAX_HOPS = 5;
+    private static final int MAX_NODES = 256;
     private static final int PART_BYTES = 1 << 16;
 
     private final ClientContext cluster;
@@ -46,7 +47,7 @@ final class BackupClient {
         this.cluster = cluster;
         this.progress = progress;
         cluster.findGroup();
-        this.nodes = cluster.endpoints().all();
+        this.nodes = new ArrayList<>(cluster.endpoints().all());
     }
 
     /** Writes to a file, which appears only when the backup is complete. */
@@ -92,7 +93,8 @@ final class BackupClient {
         do {
             reasons.clear();
             lacksLeader = false;
-            for (URI node : nodes) {
+            for (int i = 0; i < nodes.size(); i++) {
+                URI node = nodes.get(i);
                 try {
                     Optional<NodeResponse> refusal =
                             new StreamingCall(cluster, node, progress).download("/api/v1/backup", sink);
@@ -101,6 +103,7 @@ final class BackupClient {
                     }
                     reasons.add(node + ": " + refusal.get().reason());
                     noteHint(refusal.get().problem());
+                    addNodes(refusal.get());
                     lacksLeader |= refusal.get().code().equals("no-leader");
                 } catch (HttpFailure failure) {
                     reasons.add(node + ": " + failure.getMessage());
@@ -162,6 +165,7 @@ final class BackupClient {
                 } else {
                     giveUpUnlessRetryable(response);
                     noteHint(response.problem());
+                    open.addAll(addNodes(response));
                 }
             } catch (HttpFailure failure) {
                 reasons.add(node + ": " + failure.getMessage());
@@ -172,6 +176,16 @@ final class BackupClient {
         }
         throw new Unavailable(
                 "no leader accepted the backup; nothing was done: " + String.join("; ", reasons), "unreachable", hint);
+    }
+
+    /** Adds the nodes that one without the group names, and returns the new ones. A load balancer may lead to such a node at any time. */
+    private List<URI> addNodes(NodeResponse refusal) {
+        List<URI> added = refusal.otherNodes().stream()
+                .filter(node -> !nodes.contains(node))
+                .limit(Math.max(0, MAX_NODES - nodes.size()))
+                .toList();
+        nodes.addAll(added);
+        return added;
     }
 
     /** Checks the file before a request is sent, because a read error would look like a broken connection. */

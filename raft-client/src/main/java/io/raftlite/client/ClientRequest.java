@@ -115,6 +115,11 @@ record ClientRequest(
         return isStore ? Target.STORE : Target.NODE;
     }
 
+    /** Returns whether the node that is asked serves this request from its own state, whether it leads or not. */
+    boolean isAboutNode() {
+        return pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals("/api/v1/cluster");
+    }
+
     /** Returns the size of the body in bytes. */
     int length() {
         return content.isPresent() ? content.get().bytes().length : 0;

@@ -74,7 +74,8 @@ final class Endpoints {
         return endpoint.getScheme().equals("https");
     }
 
-    private boolean canReach(URI endpoint) {
+    /** Returns false for an address with TLS, if this client has none. */
+    boolean canReach(URI endpoint) {
         return hasEncrypted || !isEncrypted(endpoint);
     }
 

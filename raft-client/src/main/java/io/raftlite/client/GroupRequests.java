@@ -44,8 +44,19 @@ record GroupRequests(ClientContext cluster) {
 
     /** Returns the port of the node with this id or name, if it responds. */
     Optional<URI> node(String id) {
+        Set<URI> named = new HashSet<>();
+        Map<URI, JsonObject> lists = listAtAllNodes(named);
+        // The next request to a load balancer may reach another node, so a node's own address is preferred.
+        boolean prefersOwn = cluster.caller().routes().mayBeBalanced(named.size());
+        Map<String, Map.Entry<URI, JsonObject>> nodes = new LinkedHashMap<>();
+        for (Map.Entry<URI, JsonObject> list : lists.entrySet()) {
+            nodes.merge(
+                    Json.string(list.getValue(), "id"),
+                    list,
+                    (first, later) -> prefersOwn && named.contains(later.getKey()) ? later : first);
+        }
         return Members.find(
-                        List.copyOf(listAtAllNodes(new HashSet<>()).entrySet()),
+                        List.copyOf(nodes.values()),
                         id,
                         node -> Json.string(node.getValue(), "id"),
                         node -> Json.string(node.getValue(), "name"))

@@ -54,6 +54,11 @@ final class HttpCaller implements AutoCloseable {
     static final int MAX_BODY_BYTES = 64 << 20;
     private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
 
+    private static final Duration MAX_PROBE = Duration.ofSeconds(5);
+
+    /** Makes a node name the node that serves a stream, instead of forwarding it for as long as it lasts. */
+    private static final String FORWARD = "Raft-Forward";
+
     private static final Duration IDLE = Duration.ofMinutes(1);
 
     private static final Map<String, MediaType> TYPES = Stream.of(
@@ -106,6 +111,7 @@ final class HttpCaller implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final ClientSecurity security;
+    private final MemberRoutes routes;
 
     /** The caller whose connections this one shares; null if this one owns them. */
     private final @Nullable HttpCaller owner;
@@ -123,11 +129,18 @@ final class HttpCaller implements AutoCloseable {
         this.threads = owner.threads;
         this.client = owner.client;
         this.streams = owner.streams;
+        this.routes = owner.routes;
         this.delivery = owner.delivery;
     }
 
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
+        this(timeout, endpoints, security, false);
+    }
+
+    /** @param usesOnlyGiven whether it connects to no other addresses than the given endpoints */
+    HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security, boolean usesOnlyGiven) {
         this.owner = null;
+        this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
         this.streams = new BatchStreams();
         this.delivery = new CallbackDispatcher();
         this.security = security;
@@ -156,6 +169,7 @@ final class HttpCaller implements AutoCloseable {
                 .retryOnConnectionFailure(false)
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
+                .addInterceptor(routes)
                 .addNetworkInterceptor(new SocketInterceptor())
                 .addNetworkInterceptor(HttpCaller::withoutRetry)
                 .followRedirects(false)
@@ -175,13 +189,46 @@ final class HttpCaller implements AutoCloseable {
     }
 
     private Request.Builder request(URI node, String pathAndQuery) {
+        return address(new Request.Builder(), node, pathAndQuery)
+                .tag(Progress.class, new Progress())
+                .tag(MemberRoutes.Destination.class, new MemberRoutes.Destination(node, pathAndQuery));
+    }
+
+    private Request.Builder address(Request.Builder request, URI node, String pathAndQuery) {
         HttpUrl known = addresses.computeIfAbsent(node, uri -> HttpUrl.get(uri.toString()));
         HttpUrl address = known.resolve(node.getRawPath() + pathAndQuery);
-        Request.Builder request = new Request.Builder()
-                .url(Objects.requireNonNull(address, "a path leads to an address on the same node"))
-                .tag(Progress.class, new Progress());
+        request.url(Objects.requireNonNull(address, "a path leads to an address on the same node"));
         authorization(node).ifPresent(authorization -> request.header("Authorization", authorization));
         return request;
+    }
+
+    /** Returns the same request for another node, with the credentials for that one. */
+    Request redirect(Request request, URI node, String pathAndQuery) {
+        return address(request.newBuilder().removeHeader("Authorization"), node, pathAndQuery)
+                .build();
+    }
+
+    /** Asks a port for any response at all, and returns why there is none; blocks. */
+    Optional<IOException> probe(URI port) {
+        Request request = new Request.Builder()
+                .url(port + "/livez")
+                .tag(Progress.class, new Progress())
+                .build();
+        Call call = client.newCall(request);
+        call.timeout().timeout(MAX_PROBE.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            if (isClosed()) {
+                throw new IOException("the client is closed");
+            }
+            call.execute().close();
+            return Optional.empty();
+        } catch (IOException failure) {
+            return Optional.of(failure);
+        }
+    }
+
+    MemberRoutes routes() {
+        return routes;
     }
 
     /** Returns the header for a node. A password in the address is for a proxy, and has priority. */
@@ -221,6 +268,15 @@ final class HttpCaller implements AutoCloseable {
 
     private static Progress progress(Call call) {
         return Objects.requireNonNull(call.request().tag(Progress.class));
+    }
+
+    static boolean isSent(Call call) {
+        return progress(call).isSent;
+    }
+
+    /** Records that the node which was to forward a request has not done so. */
+    static void markUnsent(Call call) {
+        progress(call).isSent = false;
     }
 
     static HttpFailure failure(Call call, IOException cause) {
@@ -310,8 +366,11 @@ final class HttpCaller implements AutoCloseable {
 
     /** Opens a connection for a {@link BatchStream} at {@code url}, with the credentials for {@code node}. */
     BatchSocket upgrade(URI node, String url) throws IOException {
-        Request.Builder request =
-                request(node, "/").url(url).header("Connection", "upgrade").header("Upgrade", BatchStream.PROTOCOL);
+        Request.Builder request = request(node, "/")
+                .tag(MemberRoutes.Destination.class, null)
+                .url(url)
+                .header("Connection", "upgrade")
+                .header("Upgrade", BatchStream.PROTOCOL);
         Call call = prepare(request, ClientRequest.get(url), MAX_CONNECT);
         try (Response response = call.execute()) {
             okio.Socket upgraded = response.socket();
@@ -327,7 +386,7 @@ final class HttpCaller implements AutoCloseable {
 
     /** Prepares a GET whose response may last for hours; the timeout is for each read. */
     Call prepareStream(URI node, String pathAndQuery, KnownIncarnation own, Duration readTimeout) {
-        Request.Builder request = request(node, pathAndQuery);
+        Request.Builder request = request(node, pathAndQuery).header(FORWARD, "false");
         own.addHeaderTo(request);
         return client.newBuilder().readTimeout(readTimeout).build().newCall(request.build());
     }
@@ -335,6 +394,7 @@ final class HttpCaller implements AutoCloseable {
     /** Prepares the call of a {@link StreamingCall}: a POST, or a GET if there is no body. Only each write has a timeout. */
     Call prepareTransfer(URI node, String path, @Nullable RequestBody body, Duration keepAlive) {
         Request request = request(node, path)
+                .header(FORWARD, "false")
                 .header("Raft-Keep-Alive", String.valueOf(keepAlive.toMillis()))
                 .method(body == null ? "GET" : "POST", body)
                 .build();

@@ -98,6 +98,8 @@ final class LeaderCaller {
         if (membership.leader().isEmpty()) {
             endpoints.add(members);
         } else {
+            // No request goes to a silent leader, so none would find that another member leads by now.
+            endpoints.leader().filter(caller.routes()::isSilent).ifPresent(endpoints::forget);
             endpoints.learn(members);
         }
     }

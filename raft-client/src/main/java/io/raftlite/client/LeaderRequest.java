@@ -122,12 +122,25 @@ final class LeaderRequest implements BatchCaller.Reply {
     }
 
     private void attempt() {
-        URI node = endpoints.leader().orElseGet(this::nextEndpoint);
+        Optional<URI> leader = endpoints.leader();
+        boolean isBypassed = leader.isPresent() && isBypassed(leader.get());
+        if (isBypassed && !forwarding) {
+            // The given endpoints come first.
+            forwarding = true;
+            next = 0;
+            currentNode = null;
+        }
+        URI node = leader.isEmpty() || isBypassed ? nextEndpoint() : leader.get();
         currentNode = node;
         begunNanos = System.nanoTime();
         Duration limit = request.attemptTimeout(deadline.left(begunNanos), attemptTimeout);
         BatchCaller.Call call = new BatchCaller.Call(request, forwarding, Deadline.in(limit, begunNanos), this);
         batches.call(node, call);
+    }
+
+    /** Returns whether the leader is silent, and any other node can serve the request. Its own forwarding is faster. */
+    private boolean isBypassed(URI leader) {
+        return batches.caller().routes().isSilent(leader) && !request.isAboutNode();
     }
 
     /** Returns the next endpoint, and not the last one again if there are others. */
@@ -327,6 +340,7 @@ final class LeaderRequest implements BatchCaller.Reply {
             return;
         }
         endpoints.setLeader(leader.get());
+        forwarding = !endpoints.canReach(leader.get());
         hops++;
         if (hops % MAX_HOPS == 0) {
             pause();
@@ -390,7 +404,8 @@ final class LeaderRequest implements BatchCaller.Reply {
             return;
         }
         tried++;
-        if (endpoints.leader().isPresent() || tried >= endpoints.all().size()) {
+        if (endpoints.leader().filter(leader -> !isBypassed(leader)).isPresent()
+                || tried >= endpoints.all().size()) {
             tried = 0;
             pause();
         } else if (isOver(0)) {

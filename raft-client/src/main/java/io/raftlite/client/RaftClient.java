@@ -66,7 +66,7 @@ public final class RaftClient implements AutoCloseable {
         this(
                 builder,
                 new Endpoints(builder.endpoints),
-                endpoints -> new HttpCaller(builder.timeout, endpoints, builder.security()));
+                endpoints -> new HttpCaller(builder.timeout, endpoints, builder.security(), builder.usesOnlyEndpoints));
     }
 
     private RaftClient(Builder builder, Endpoints endpoints, Function<Endpoints, HttpCaller> connections) {
@@ -456,6 +456,7 @@ public final class RaftClient implements AutoCloseable {
         private Duration attemptTimeout = Duration.ofSeconds(3);
         private Duration maxBlock = Duration.ZERO;
         private boolean sessions = true;
+        private boolean usesOnlyEndpoints;
         private LongConsumer listener = session -> {};
         private Executor executor = Runnable::run;
         private BiConsumer<Duration, String> meter = (took, outcome) -> {};
@@ -472,6 +473,15 @@ public final class RaftClient implements AutoCloseable {
         /** Sets addresses like {@code http://localhost:5000} of one or more members. */
         public Builder endpoints(List<URI> addresses) {
             endpoints = List.copyOf(Objects.requireNonNull(addresses, "addresses"));
+            return this;
+        }
+
+        /**
+         * Sets whether the client connects only to the {@linkplain #endpoints endpoints}, whose nodes forward what is for other
+         * members; false by default. Without it, the client finds out by a probe whether it reaches a member's own address.
+         */
+        public Builder onlyEndpoints(boolean wanted) {
+            usesOnlyEndpoints = wanted;
             return this;
         }
 

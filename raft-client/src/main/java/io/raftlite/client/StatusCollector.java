@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Durations;
@@ -193,9 +194,24 @@ final class StatusCollector {
                 return StatusReport.unreachable(endpoint, UnreachableReason.problem(failure));
             }
             return response.isSuccess() && Json.has(response.json(), "role")
-                    ? StatusReport.of(endpoint, response.json())
+                    ? report(endpoint, response.json())
                     : StatusReport.unreachable(endpoint, UnreachableReason.problem(response));
         });
+    }
+
+    /**
+     * Behind a load balancer, the next request to the same endpoint may reach another node. So the report gets the node's own
+     * address, which later requests name; a node before release 1.3 would not forward them.
+     */
+    private StatusReport report(URI endpoint, JsonObject json) {
+        StatusReport report = StatusReport.of(endpoint, json);
+        // Even a group with one member may have other nodes behind the same address.
+        int nodes =
+                Math.max(report.members().size(), Endpoint.groupPath(endpoint).isEmpty() ? 1 : 2);
+        boolean forwards = !report.status().version().matches("1\\.[012](\\D.*)?");
+        return forwards && cluster.caller().routes().mayBeBalanced(nodes)
+                ? StatusReport.of(report.ownUrl(), json)
+                : report;
     }
 
     private CompletableFuture<NodeResponse> get(URI node, String path) {

@@ -280,7 +280,10 @@ final class WatchStream {
     private URI nextNode() {
         List<URI> all = cluster.endpoints().all();
         URI next = all.get(failures % all.size());
-        return failures == 0 ? cluster.endpoints().leader().orElse(next) : next;
+        Optional<URI> leader = cluster.endpoints()
+                .leader()
+                .filter(known -> !cluster.caller().routes().isSilent(known));
+        return failures == 0 ? leader.orElse(next) : next;
     }
 
     private void refused(NodeResponse response) {

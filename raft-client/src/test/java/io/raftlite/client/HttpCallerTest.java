@@ -13,24 +13,26 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 
 class HttpCallerTest {
-    private static Endpoints endpoints(String address) {
-        return new Endpoints(List.of(URI.create(address)));
+    private static Endpoints endpoints(String... addresses) {
+        return new Endpoints(Stream.of(addresses).map(URI::create).toList());
     }
 
     @Test
     void an_encrypted_address_is_spoken_to_by_tls() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                HttpCaller caller =
-                        new HttpCaller(Duration.ofSeconds(30), endpoints("https://localhost"), FakeNode.noSecurity())) {
+                HttpCaller caller = new HttpCaller(
+                        Duration.ofSeconds(30),
+                        endpoints("https://localhost:" + server.getLocalPort()),
+                        FakeNode.noSecurity())) {
             server.setSoTimeout(30_000);
             URI node = URI.create("https://localhost:" + server.getLocalPort());
             CompletableFuture<NodeResponse> response = caller.get(node, "/", Duration.ofSeconds(30));
@@ -57,9 +59,9 @@ class HttpCallerTest {
             exchange.close();
         });
         proxy.start();
+        URI node = URI.create("http://127.0.0.1:" + proxy.getAddress().getPort());
         try (HttpCaller caller =
-                new HttpCaller(Duration.ofSeconds(30), endpoints("http://localhost"), FakeNode.noSecurity())) {
-            URI node = URI.create("http://127.0.0.1:" + proxy.getAddress().getPort());
+                new HttpCaller(Duration.ofSeconds(30), endpoints(node.toString()), FakeNode.noSecurity())) {
             ClientRequest write = ClientRequest.command("INCR n");
 
             assertThat(caller.call(node, write, "/submit", Duration.ofSeconds(30))
@@ -78,8 +80,12 @@ class HttpCallerTest {
         try (ServerSocket silent = new ServerSocket(0, HttpCaller.MAX_IN_FLIGHT, InetAddress.getLoopbackAddress());
                 FakeNode node =
                         new FakeNode().on("/first", FakeNode.ok("OK", 1, 1)).heldBy(opened);
-                HttpCaller caller =
-                        new HttpCaller(Duration.ofSeconds(30), endpoints("http://localhost"), FakeNode.noSecurity())) {
+                HttpCaller caller = new HttpCaller(
+                        Duration.ofSeconds(30),
+                        endpoints(
+                                "http://127.0.0.1:" + silent.getLocalPort(),
+                                node.url().toString()),
+                        FakeNode.noSecurity())) {
             node.on("/late", FakeNode.ok("OK", 2, 1));
             URI deaf = URI.create("http://127.0.0.1:" + silent.getLocalPort());
             for (int i = 1; i < HttpCaller.MAX_IN_FLIGHT; i++) {

@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Contexts {
     static final String ENDPOINTS = "RAFT_ENDPOINTS";
+    static final String ONLY_ENDPOINTS = "RAFT_ONLY_ENDPOINTS";
     static final String GROUP = "RAFT_GROUP";
 
     /** The environment variables that select the cluster, the group and the credentials. */
     static final List<String> VARIABLES = List.of(
             ENDPOINTS,
+            ONLY_ENDPOINTS,
             GROUP,
             "RAFT_TLS_CA",
             "RAFT_TLS_CERT",

@@ -99,7 +99,9 @@ final class FastPath {
     /** Returns whether the variables name a token, certificates or a group. */
     private static boolean hasOtherSettings(Map<String, String> variables) {
         for (String name : Contexts.VARIABLES) {
-            if (!name.equals(Contexts.ENDPOINTS) && variables.containsKey(name)) {
+            if (!name.equals(Contexts.ENDPOINTS)
+                    && !name.equals(Contexts.ONLY_ENDPOINTS)
+                    && variables.containsKey(name)) {
                 return true;
             }
         }

@@ -44,8 +44,9 @@ import picocli.CommandLine.ScopeType;
             "",
             "Exit codes: 0 done, 1 negative result, 2 usage, 3 cluster unavailable,",
             "4 outcome unknown, 5 refused, 6 invalid command, 70 a bug.",
-            "Environment: RAFT_ENDPOINTS, RAFT_GROUP, RAFT_TLS_CA, RAFT_TLS_CERT,",
-            "RAFT_TLS_KEY, RAFT_TLS_KEY_PASSWORD_FILE, RAFT_TOKEN_FILE, NO_COLOR."
+            "Environment: RAFT_ENDPOINTS, RAFT_ONLY_ENDPOINTS, RAFT_GROUP, RAFT_TLS_CA,",
+            "RAFT_TLS_CERT, RAFT_TLS_KEY, RAFT_TLS_KEY_PASSWORD_FILE, RAFT_TOKEN_FILE,",
+            "NO_COLOR."
         })
 final class RaftClientCommand implements Callable<Integer> {
     private static final String TLS_CA = "RAFT_TLS_CA";
@@ -97,6 +98,12 @@ final class RaftClientCommand implements Callable<Integer> {
             description =
                     "addresses of one or more nodes; else --context, RAFT_ENDPOINTS, the context in use, or ports 5000 to 5002 of localhost")
     private @Nullable String endpoints;
+
+    @Option(
+            names = "--only-endpoints",
+            scope = ScopeType.INHERIT,
+            description = "connect to no other addresses, as behind a load balancer; else RAFT_ONLY_ENDPOINTS=true")
+    private boolean usesOnlyEndpoints;
 
     @Option(
             names = "--context",
@@ -260,6 +267,7 @@ final class RaftClientCommand implements Callable<Integer> {
         }
         RaftClient.Builder client = RaftClient.builder()
                 .endpoints(endpoints())
+                .onlyEndpoints(usesOnlyEndpoints())
                 .timeout(fastPath.remaining(timeout))
                 .sessions(sessions);
         opened = new CommandContext(
@@ -270,6 +278,14 @@ final class RaftClientCommand implements Callable<Integer> {
                 terminal.coloured(),
                 raw || !terminal.isOutputTerminal());
         return opened;
+    }
+
+    private boolean usesOnlyEndpoints() {
+        String value = variables().getOrDefault(Contexts.ONLY_ENDPOINTS, "");
+        if (!usesOnlyEndpoints && !value.matches("(?i)true|false|")) {
+            throw new UsageException(Contexts.ONLY_ENDPOINTS + " is '" + value + "'", "set it to true or false");
+        }
+        return usesOnlyEndpoints || value.equalsIgnoreCase("true");
     }
 
     private RaftClient secure(RaftClient.Builder client) {
@@ -294,6 +310,9 @@ final class RaftClientCommand implements Callable<Integer> {
                 joined(nodes().stream().map(Endpoint::withoutGroup).toList())));
         if (!group().isEmpty()) {
             connectionVariables.put(Contexts.GROUP, group());
+        }
+        if (usesOnlyEndpoints()) {
+            connectionVariables.put(Contexts.ONLY_ENDPOINTS, "true");
         }
         files().forEach((variable, file) ->
                 connectionVariables.put(variable, file.toAbsolutePath().toString()));
