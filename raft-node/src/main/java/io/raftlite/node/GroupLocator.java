@@ -134,6 +134,30 @@ final class GroupLocator {
         return ports;
     }
 
+    /** Returns the addresses of all nodes that this one knows, also of those that are only in a group of the program. */
+    Set<String> allNodes() {
+        Set<String> addresses = nodes();
+        for (RaftNode group : groups.all().values()) {
+            group.status().configuration().members().forEach(member -> addresses.add(Addresses.port(member.address())));
+        }
+        return addresses;
+    }
+
+    /** Returns the ports of the other nodes that may run a group. One that the catalog lacks may have been deleted. */
+    List<String> otherHosts(String group) {
+        Collection<String> ports = catalog.flatMap(own -> own.state().group(group))
+                .map(listed -> listed.members().addresses().values())
+                .orElseGet(() -> hasOnlyCatalog() ? List.of() : nodes());
+        String self = Addresses.port(host.config().advertise().toString());
+        return ports.stream().filter(port -> !port.equals(self)).toList();
+    }
+
+    private boolean hasOnlyCatalog() {
+        return catalog.filter(own ->
+                        groups.all().keySet().stream().allMatch(name -> name.equals(Catalog.NAME) || own.has(name)))
+                .isPresent();
+    }
+
     /** Responds to a client's request for a group that does not run here. Never fails. */
     CompletableFuture<ApiResponse> missing(String group, ResponseContext pages) {
         CompletableFuture<Boolean> isCurrent = catalog.filter(
@@ -154,10 +178,7 @@ final class GroupLocator {
             presence = "possible";
         } else {
             // A program that starts groups by itself may also do so at a node that is down.
-            boolean hasOnlyCatalog = catalog.filter(own ->
-                            groups.all().keySet().stream().allMatch(name -> name.equals(Catalog.NAME) || own.has(name)))
-                    .isPresent();
-            presence = hasOnlyCatalog ? "unlisted" : "absent";
+            presence = hasOnlyCatalog() ? "unlisted" : "absent";
         }
         List<URI> nodes = ports.stream()
                 .map(port -> Addresses.inGroup(URI.create(port), group))

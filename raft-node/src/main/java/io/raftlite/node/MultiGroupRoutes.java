@@ -22,6 +22,7 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.http.RequestPath;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.ResponseWriter;
@@ -135,9 +136,10 @@ final class MultiGroupRoutes implements ResponseContext {
                     ? handlers.apply(named.group(1)).flatMap(group -> group.batchRoute(opening, named.group(2)))
                     : Optional.empty();
         };
+        HttpHandler forwarding = security.forwarder().before(pages, locator::allNodes, memory, this);
         // The application may mount these routes at another path too, so they authenticate by themselves.
-        HttpHandler all =
-                requireNonNull(web.apply(filters.withRights(new Dashboard(pages))), "the handler that web returns");
+        HttpHandler all = requireNonNull(
+                web.apply(filters.withRights(new Dashboard(forwarding))), "the handler that web returns");
         HttpHandler clients = filters.certified(filters.admission(BatchConnection.before(all, batches, memory)));
         HttpHandler members = filters.guard().beforeMembers(this, this::noRoute);
         HttpHandler nodes = filters.guard().beforeMembers(this, links.handler());
@@ -176,7 +178,10 @@ final class MultiGroupRoutes implements ResponseContext {
         } else {
             exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
                 var unused = locator.missing(named.group(1), this)
-                        .thenAcceptAsync(result -> ResponseWriter.send(exchange, result), exchange.getIoThread());
+                        .thenAcceptAsync(
+                                refusal ->
+                                        RequestForwarder.toGroup(exchange, locator.otherHosts(named.group(1)), refusal),
+                                exchange.getIoThread());
             });
         }
     }

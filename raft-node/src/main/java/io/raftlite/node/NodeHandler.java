@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlite.Member;
 import io.raftlite.http.CallHandler;
 import io.raftlite.http.PeerHandler;
 import io.raftlite.http.SnapshotHandler;
@@ -58,20 +59,29 @@ final class NodeHandler implements HttpHandler {
         NodeApi api = new NodeApi(node, config.spoolDirectory(), budgets, List::of);
         this.members = new MembershipView(node);
         this.filters = new ClientFilters(config, security, api::routes, members);
+        UnaryOperator<HttpHandler> forwarding =
+                next -> security.forwarder().before(next, this::addresses, budgets, members);
         // The application may mount the API at another path too, so it authenticates by itself.
-        HttpHandler guarded = filters.withRights(api);
+        HttpHandler guarded = filters.withRights(forwarding.apply(api));
         HttpHandler pages = requireNonNull(web.apply(guarded), "the handler that web returns");
         boolean isInApplication = config.tuning().isMounted()
                 && Addresses.groupAt(config.advertise()).isEmpty();
         this.ownApi = Optional.ofNullable(pages == guarded ? api : pages instanceof NodeApi own ? own : null)
                 .filter(own -> !isInApplication);
-        this.clients =
-                filters.admission(ownApi.isEmpty() ? pages : BatchConnection.before(pages, this::batchRoute, budgets));
+        HttpHandler served = pages instanceof NodeApi ? forwarding.apply(pages) : pages;
+        this.clients = filters.admission(
+                ownApi.isEmpty() ? served : BatchConnection.before(served, this::batchRoute, budgets));
         HttpHandler peers = engine.transport().handler(engine.inbox());
         PeerHandler.PATHS.forEach(path -> forMembers.put(path, peers));
         forMembers.put(CallHandler.PATH, calls.handler());
         forMembers.put(SnapshotHandler.PATH_PREFIX, engine.snapshotHandler());
         this.paths = new Lazy<>(() -> paths(members.forUnauthenticated()));
+    }
+
+    private List<String> addresses() {
+        return node.status().configuration().members().stream()
+                .map(Member::address)
+                .toList();
     }
 
     private PathHandler paths(ResponseContext unauthenticated) {

@@ -1,9 +1,11 @@
 package io.raftlite.node;
 
 import io.raftlite.http.Security;
+import io.raftlite.node.access.AuthenticationFilter;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.ShellWord;
 import io.raftlite.tls.PublicCas;
@@ -39,6 +41,7 @@ final class NodeSecurity implements AutoCloseable {
     private final Optional<Tls> tls;
     private final Optional<TokenFile> tokens;
     private final PeerApiClient peers;
+    private final RequestForwarder forwarder;
     private String lastError = "";
     private Instant nextWarning = Instant.EPOCH;
 
@@ -47,6 +50,8 @@ final class NodeSecurity implements AutoCloseable {
         this.tls = tls;
         this.tokens = readTokens(config);
         this.peers = new PeerApiClient(calls(), tokens);
+        this.forwarder = new RequestForwarder(
+                calls(), request -> AuthenticationFilter.forwarded(tokens, Security.names(request)));
     }
 
     private static Optional<TokenFile> readTokens(NodeConfig config) throws NodeException {
@@ -117,6 +122,10 @@ final class NodeSecurity implements AutoCloseable {
     /** Returns the client for the HTTP API of other nodes. */
     PeerApiClient peers() {
         return peers;
+    }
+
+    RequestForwarder forwarder() {
+        return forwarder;
     }
 
     Optional<Tls> tls() {
@@ -233,5 +242,6 @@ final class NodeSecurity implements AutoCloseable {
     @Override
     public void close() {
         peers.close();
+        forwarder.close();
     }
 }

@@ -86,7 +86,7 @@ class RollingRestartTest {
         DeployFilesTest.require("haproxy", "it is a package of most systems");
         start("--drain", "5s");
         int port = FreePorts.find(1).get(0);
-        String settings = Readme.read("raft-node/docs/maintenance.md")
+        String settings = Readme.read("raft-node/docs/networks.md")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks("haproxy")
                 .get(0)

@@ -20,10 +20,14 @@ import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.net.InetAddress;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +37,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.xnio.IoUtils;
 
@@ -47,6 +52,8 @@ public final class AuthenticationFilter {
     private static final HttpString MEMBER_HEADER = new HttpString(MEMBER);
     private static final AttachmentKey<AuthenticationFilter> LAST_FILTER =
             AttachmentKey.create(AuthenticationFilter.class);
+    private static final String NO_TOKEN = "the request has no token; send the header Authorization: Bearer TOKEN";
+    private static final String FORWARDED = "Raft-Certificate ";
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +([!-~]+) *");
 
     /** The maximum number of delayed responses; beyond it, the connections of senders with wrong tokens are closed. */
@@ -135,10 +142,10 @@ public final class AuthenticationFilter {
             String proof = exchange.getRequestHeaders().getFirst(MEMBER_HEADER);
             return proof != null && mayBeMember.test(exchange) && tokens.isProof(proof)
                     ? Authentication.succeeded(AccessRights.OF_A_MEMBER, () -> tokens.isProof(proof))
-                    : authenticate(
-                            table -> table.ofCertificate(() -> names.apply(exchange)),
-                            "the request has no token; send the header Authorization: Bearer TOKEN",
-                            false);
+                    : authenticate(table -> table.ofCertificate(() -> names.apply(exchange)), NO_TOKEN, false);
+        }
+        if (sent.size() == 1 && sent.getFirst().startsWith(FORWARDED)) {
+            return authenticateForwarded(exchange, sent.getFirst().substring(FORWARDED.length()));
         }
         Matcher bearer = BEARER.matcher(sent.getFirst());
         if (sent.size() > 1 || !bearer.matches()) {
@@ -147,6 +154,32 @@ public final class AuthenticationFilter {
         String token = bearer.group(1);
         return authenticate(
                 table -> table.find(token), "this node does not know the token; ask its operator for another", true);
+    }
+
+    /**
+     * Returns the {@code Authorization} with which a node forwards the request of a client that has no token: the node's proof,
+     * and the names in the client's certificate. Without it, the target would take the node's certificate for the client's. A
+     * node of release 1.2 refuses it.
+     */
+    public static String forwarded(Optional<TokenFile> tokens, Set<String> names) {
+        return Stream.concat(Stream.of(tokens.map(TokenFile::proof).orElse("none")), names.stream())
+                .map(word -> URLEncoder.encode(word, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(",", FORWARDED, ""));
+    }
+
+    private Authentication authenticateForwarded(HttpServerExchange exchange, String credentials) {
+        String refusal = "the node that has forwarded the request is no member, or has another file of tokens";
+        try {
+            List<String> words = Stream.of(credentials.split(",", -1))
+                    .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
+                    .toList();
+            Set<String> client = new TreeSet<>(words.subList(1, words.size()));
+            return mayBeMember.test(exchange) && tokens.isProof(words.get(0))
+                    ? authenticate(table -> table.ofCertificate(() -> client), NO_TOKEN, false)
+                    : Authentication.failed(refusal, true);
+        } catch (IllegalArgumentException malformed) {
+            return Authentication.failed(refusal, true);
+        }
     }
 
     /**

@@ -206,7 +206,9 @@ public final class ApiDispatcher implements HttpHandler {
     private void receiveUpload(HttpServerExchange exchange, ByteBudget.Share responseMemory, Route route) {
         Optional<ApiResponse> refusal = refusal(exchange, route);
         if (refusal.isPresent()) {
-            refuse(exchange, route, refusal.get());
+            if (!RequestForwarder.follow(exchange, refusal.get())) {
+                refuse(exchange, route, refusal.get());
+            }
             return;
         }
         AtomicBoolean isHandled = new AtomicBoolean();

@@ -87,6 +87,7 @@ public enum Problem {
             503,
             "The node does not serve this group",
             "try the addresses in the field nodes, or see which groups there are: raft-client groups"),
+    NOT_FORWARDED(503, "The node did not forward the request", "see which nodes are up: raft-client status"),
     NODE_STOPPED(503, "The node stopped during the request", "read the value at another node", Outcome.UNKNOWN),
     OUTCOME_UNKNOWN(
             504,

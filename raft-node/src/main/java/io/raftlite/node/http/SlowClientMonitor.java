@@ -54,6 +54,11 @@ public final class SlowClientMonitor {
         }
     }
 
+    /** Watches a response that may be a stream of small events: one more part in each period is enough. */
+    void watchParts(HttpServerExchange exchange, LongSupplier sentParts) {
+        watch(exchange, exchange::isResponseComplete, () -> sentParts.getAsLong() * minBytes);
+    }
+
     /** Watches the progress of {@code movedBytes} until {@code isOver}, or until the exchange ends. */
     private void watch(HttpServerExchange exchange, BooleanSupplier isOver, LongSupplier movedBytes) {
         ProgressCheck watch = new ProgressCheck(exchange, isOver, movedBytes);

@@ -36,7 +36,7 @@ class ApiTransferTest {
     }
 
     @Test
-    void a_follower_points_to_the_leader_before_the_backup_comes() throws Exception {
+    void a_follower_that_must_not_forward_points_to_the_leader_before_the_backup_comes() throws Exception {
         int portA = OneNode.freePort();
         int portB = OneNode.freePort();
         try (RaftNode leader = OneNode.startOneOfTwo("A", portA, portB, "100");
@@ -44,11 +44,12 @@ class ApiTransferTest {
             awaitLeader(leader);
             awaitLeader(follower);
 
-            try (RawRequest restore =
-                    new RawRequest(follower.config().port(), "POST /api/v1/restore?force=true", HUGE_BYTES)) {
+            try (RawRequest restore = new RawRequest(
+                    follower.config().port(), "POST /api/v1/restore?force=true&forward=false", HUGE_BYTES)) {
                 assertThat(restore.head())
                         .startsWith("HTTP/1.1 307 ")
-                        .contains("\r\nLocation: " + leader.config().advertise() + "/api/v1/restore?force=true\r\n");
+                        .contains("\r\nLocation: " + leader.config().advertise()
+                                + "/api/v1/restore?force=true&forward=false\r\n");
             }
         }
     }

@@ -1,0 +1,222 @@
+package io.raftlite.node.http;
+
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpContinue;
+import io.undertow.util.HeaderMap;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import io.undertow.util.StatusCodes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import okhttp3.Call;
+import okhttp3.HttpUrl;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSink;
+import org.jspecify.annotations.Nullable;
+import org.xnio.IoUtils;
+
+/** Copies one request to another node, and its response back to the client. Both bodies may have any size; neither is stored. */
+final class ForwardedRequest {
+
+    /** The header that limits further hops; see {@link RequestForwarder}. */
+    static final String HOPS = "Raft-Forward";
+
+    /** Marks a response as that of the target, so that a client can distinguish it from a refusal to forward. */
+    private static final HttpString FORWARDED = new HttpString("Raft-Forwarded");
+
+    /** Only these headers are copied, so that no client can send those by which members identify themselves. */
+    private static final List<String> REQUEST_HEADERS = List.of(
+            Headers.ACCEPT_STRING,
+            Headers.ACCEPT_ENCODING_STRING,
+            Headers.AUTHORIZATION_STRING,
+            Headers.CONTENT_TYPE_STRING,
+            Headers.CONTENT_ENCODING_STRING,
+            Headers.IF_MATCH_STRING,
+            Headers.IF_NONE_MATCH_STRING,
+            ApiRequest.IDEMPOTENCY_KEY,
+            ResponseContext.INCARNATION_HEADER,
+            ServerSentEventStream.LAST_EVENT_ID,
+            "Raft-Keep-Alive");
+
+    private static final Set<String> OF_CONNECTION = Set.of("connection", "keep-alive", "transfer-encoding", "upgrade");
+
+    /** A node may read its whole state before it responds, and clients wait this long for that. */
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
+    private static final int PART_BYTES = 8 << 10;
+
+    private final HttpServerExchange exchange;
+    private final String hops;
+    private final String certificate;
+    private final AtomicLong receivedBytes = new AtomicLong();
+    private volatile @Nullable Call call;
+    private boolean isSent;
+
+    /**
+     * Takes over an exchange; the thread of its connection must call this.
+     *
+     * @param certificate the {@code Authorization} for a client that has sent none
+     */
+    ForwardedRequest(HttpServerExchange exchange, String hops, String certificate) {
+        this.exchange = exchange;
+        this.hops = hops;
+        this.certificate = certificate;
+        if (!exchange.isRequestComplete()) {
+            SlowClientMonitor.DEFAULT.watchBody(exchange, receivedBytes::get);
+        }
+        Exchanges.whenComplete(exchange, this::cancel);
+    }
+
+    /** Builds the client that {@link #send} needs. */
+    static OkHttpClient configure(OkHttpClient.Builder client) {
+        return client.callTimeout(Duration.ZERO)
+                .readTimeout(READ_TIMEOUT)
+                .writeTimeout(WRITE_TIMEOUT)
+                .addNetworkInterceptor(chain -> {
+                    Objects.requireNonNull(chain.request().tag(ForwardedRequest.class)).isSent = true;
+                    return chain.proceed(chain.request());
+                })
+                .build();
+    }
+
+    private void cancel() {
+        Call open = call;
+        if (open != null) {
+            open.cancel();
+        }
+    }
+
+    /**
+     * Sends the request, and ends the exchange; blocks. Returns whether the target has responded with anything but 503.
+     *
+     * @param refusal creates the response if the target has certainly changed nothing
+     */
+    boolean send(OkHttpClient client, HttpUrl target, Supplier<ApiResponse> refusal, ResponseContext context) {
+        exchange.startBlocking();
+        Request request = request(target);
+        Call open = client.newCall(request);
+        call = open;
+        try (Response response = open.execute()) {
+            copy(response);
+            return response.code() != StatusCodes.SERVICE_UNAVAILABLE;
+        } catch (IOException failure) {
+            String detail = "the request was forwarded to " + target.host() + ":" + target.port()
+                    + ", which has not responded: " + failure.getMessage();
+            refuse(
+                    isSent && request.body() != null
+                            ? Problem.OUTCOME_UNKNOWN.response(detail, context)
+                            : refusal.get());
+            return false;
+        }
+    }
+
+    /** Responds in place of the target. */
+    void refuse(ApiResponse response) {
+        if (!exchange.isRequestComplete()) {
+            SlowClientMonitor.limitRest(exchange);
+        }
+        ResponseWriter.send(exchange, response);
+    }
+
+    private Request request(HttpUrl target) {
+        HeaderMap sent = exchange.getRequestHeaders();
+        okhttp3.Headers.Builder headers = new okhttp3.Headers.Builder().add(HOPS, hops);
+        for (String name : REQUEST_HEADERS) {
+            sent.eachValue(new HttpString(name)).forEach(value -> headers.addUnsafeNonAscii(name, value));
+        }
+        if (!sent.contains(Headers.AUTHORIZATION)) {
+            headers.add(Headers.AUTHORIZATION_STRING, certificate);
+        }
+        if (!sent.contains(Headers.ACCEPT_ENCODING)) {
+            // OkHttp would ask for gzip.
+            headers.add(Headers.ACCEPT_ENCODING_STRING, "identity");
+        }
+        String method = exchange.getRequestMethod().toString().toUpperCase(Locale.ROOT);
+        boolean isRead = method.equals("GET") || method.equals("HEAD");
+        return new Request.Builder()
+                .url(target)
+                .headers(headers.build())
+                .method(method, isRead ? null : new Body())
+                .tag(ForwardedRequest.class, this)
+                .build();
+    }
+
+    private void copy(Response response) {
+        // The offer of a batch stream is for this node's own groups.
+        exchange.getResponseHeaders().remove(Headers.UPGRADE);
+        exchange.setStatusCode(response.code());
+        for (String name : response.headers().names()) {
+            if (!OF_CONNECTION.contains(name.toLowerCase(Locale.ROOT))) {
+                exchange.getResponseHeaders().putAll(new HttpString(name), response.headers(name));
+            }
+        }
+        exchange.getResponseHeaders().put(FORWARDED, "true");
+        AtomicLong parts = new AtomicLong();
+        SlowClientMonitor.DEFAULT.watchParts(exchange, parts::get);
+        try {
+            InputStream in = response.body().byteStream();
+            OutputStream out = exchange.getOutputStream();
+            byte[] part = new byte[PART_BYTES];
+            boolean isStream = response.body().contentLength() < 0;
+            for (int count = 0; count >= 0; count = in.read(part)) {
+                out.write(part, 0, count);
+                if (isStream) {
+                    out.flush();
+                }
+                parts.incrementAndGet();
+            }
+            out.close();
+            if (!exchange.isRequestComplete()) {
+                SlowClientMonitor.limitRest(exchange);
+            }
+            exchange.endExchange();
+        } catch (IOException broken) {
+            // An orderly end would pass a part of the body for all of it.
+            IoUtils.safeClose(exchange.getConnection());
+        }
+    }
+
+    /** The body of the client's request. It is one-shot even if it is empty, so that OkHttp never repeats a write. */
+    private final class Body extends RequestBody {
+        @Override
+        public boolean isOneShot() {
+            return true;
+        }
+
+        @Override
+        public @Nullable MediaType contentType() {
+            return null;
+        }
+
+        @Override
+        public long contentLength() {
+            return exchange.getRequestContentLength();
+        }
+
+        @Override
+        public void writeTo(BufferedSink sink) throws IOException {
+            if (HttpContinue.requiresContinueResponse(exchange)) {
+                HttpContinue.sendContinueResponseBlocking(exchange);
+            }
+            InputStream in = exchange.getInputStream();
+            byte[] part = new byte[PART_BYTES];
+            for (int count = 0; count >= 0; count = in.read(part)) {
+                sink.write(part, 0, count);
+                receivedBytes.addAndGet(count);
+            }
+        }
+    }
+}
