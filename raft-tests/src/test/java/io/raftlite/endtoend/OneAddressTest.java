@@ -1,0 +1,202 @@
+package io.raftlite.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import okio.ByteString;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the client's commands through the load balancers of the manual, while a firewall swallows what it sends to the members. */
+@Tag("deploy")
+class OneAddressTest {
+    private static final String TOKEN = "raft_of_the_operator";
+
+    @TempDir
+    Path directory;
+
+    private final ProxyLinks links = new ProxyLinks();
+    private final List<NodeProxy> firewalls = new ArrayList<>();
+    private final Map<String, String> environment = new TreeMap<>();
+    private final List<RunningProcess> balancers = new ArrayList<>();
+
+    @AfterEach
+    void stop() throws IOException, InterruptedException {
+        for (RunningProcess balancer : balancers) {
+            balancer.terminate();
+        }
+        links.close();
+        for (NodeProxy firewall : firewalls) {
+            firewall.close();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}, TLS {1}")
+    @CsvSource({"nginx, false", "nginx, true", "haproxy, false", "haproxy, true"})
+    void every_command_works_through_one_address(String program, boolean hasTls) throws Exception {
+        DeployFilesTest.require(program, "it is a package of most systems");
+        assumeTrue(SocketOwners.isSupported(), "skipped: the firewall needs /proc of Linux");
+        try (RealCluster cluster = new RealCluster(directory, 3)) {
+            startNodes(cluster, hasTls);
+            startBalancer(program, cluster, hasTls);
+
+            useGroup();
+            backUpAndRestore();
+            administer();
+            // The same without any probe.
+            environment.put("RAFT_ONLY_ENDPOINTS", "true");
+            run("groups move orders B A");
+            run("groups delete orders --yes");
+            run("doctor");
+            assertThat(exit("recover --lost C").text()).contains("responds");
+        }
+    }
+
+    /** The group runs on two of the three nodes. */
+    private void useGroup() throws InterruptedException {
+        run("groups create orders --on B,C");
+        run("health --wait 1m --all");
+        assertThat(run("groups")).contains("orders").doesNotContain("unavailable");
+        try (RunningProcess watch = begin("--group orders scan --watch")) {
+            run("--group orders set lamp 1");
+            watch.awaitLine("the first value", line -> line.contains("lamp"));
+            run("--group orders set desk 2");
+            watch.awaitLine("the change", line -> line.contains("desk"));
+        }
+        assertThat(run("--group orders get lamp")).contains("1");
+        run("--group orders del desk");
+        run("--group orders submit -f " + directory.resolve("commands"));
+        assertThat(run("--group orders lock nightly -- echo locked")).contains("locked");
+        assertThat(run("--group orders elect scheduler -- echo elected")).contains("elected");
+        run("--group orders bench --clients 4 --warmup 1s --duration 1s");
+    }
+
+    private void backUpAndRestore() throws InterruptedException {
+        run("--group orders backup orders.raft");
+        run("--group orders del lamp");
+        run("--group orders restore orders.raft --force --yes");
+        run("--group orders get lamp");
+        run("backup all");
+        run("groups delete orders --yes");
+        run("restore all --yes");
+        run("--group orders get lamp");
+    }
+
+    private void administer() throws InterruptedException {
+        assertThat(run("--group orders status")).doesNotContain("unreachable");
+        run("--group orders transfer C");
+        assertThat(run("--group orders leader")).contains("C");
+        assertThat(run("--group orders members")).contains("B", "C");
+        run("--group orders snapshot B");
+        run("--group orders logs");
+        run("--group orders usage");
+        run("check data");
+        run("drain C");
+        // The problem is that the group has two voters.
+        assertThat(exit("doctor").text()).contains("C is drained", "1 problem");
+        run("drain --undo C");
+    }
+
+    private void startNodes(RealCluster cluster, boolean hasTls) throws Exception {
+        Files.writeString(directory.resolve("commands"), "SET a=1\nSET b=2\n");
+        cluster.useIds();
+        for (String name : cluster.names()) {
+            NodeProxy firewall = new NodeProxy(name, cluster.port(name), links, cluster::pids);
+            firewalls.add(firewall);
+            links.set(NodeProxy.CLIENT, name, ProxyLinks.Link.CUT);
+            cluster.advertise(name, hasTls ? firewall.url().replace("http:", "https:") : firewall.url());
+        }
+        if (hasTls) {
+            cluster.tool("certs", "--out", ".", "A=localhost", "B=localhost", "C=localhost", "balancer=localhost");
+            Files.copy(directory.resolve("balancer.key"), directory.resolve("balancer.pem.key"));
+            String hash = ByteString.encodeUtf8(TOKEN).sha256().hex();
+            Files.writeString(directory.resolve("tokens"), "ops admin sha256:" + hash + "\n");
+            Files.writeString(directory.resolve("token"), TOKEN);
+            environment.putAll(Map.of("RAFT_TLS_CA", "ca.pem", "RAFT_TOKEN_FILE", "token"));
+        }
+        for (String name : cluster.names()) {
+            String tls =
+                    " --tls-cert NAME.pem --tls-key NAME.key --tls-ca ca.pem --tokens tokens".replace("NAME", name);
+            cluster.options(("--groups --election-timeout 2s" + (hasTls ? tls : "")).split(" ", -1));
+            cluster.start(name);
+        }
+        cluster.await("the ports to open", () -> cluster.names().stream().allMatch(name -> isOpen(cluster.port(name))));
+    }
+
+    private static boolean isOpen(int port) {
+        try (Socket socket = new Socket("localhost", port)) {
+            return socket.isConnected();
+        } catch (IOException notYet) {
+            return false;
+        }
+    }
+
+    private void startBalancer(String program, RealCluster cluster, boolean hasTls) throws Exception {
+        int port = FreePorts.find(1).get(0);
+        List<String> blocks = Readme.read("raft-node/docs/networks.md")
+                .onPorts(cluster.names().stream().map(cluster::port).toList())
+                .blocks(program);
+        String settings = blocks.get(0);
+        for (String line : hasTls ? blocks.get(1).lines().toList() : List.<String>of()) {
+            String first = line.strip().split(" ", 2)[0];
+            settings = settings.replaceFirst("(?m)^ *" + first + " .*$", Matcher.quoteReplacement(line));
+        }
+        settings = settings.replaceFirst(
+                        "(bind :|listen )8000", (program.equals("nginx") ? "listen" : "bind") + " 127.0.0.1:" + port)
+                .replace("server localhost:", "server 127.0.0.1:")
+                .replace("/etc/raft", directory.toString());
+        Path file = directory.resolve("balancer.conf");
+        Files.writeString(file, program.equals("nginx") ? wholeNginx(settings) : settings);
+        List<String> command = program.equals("nginx")
+                ? List.of("nginx", "-p", directory.toString(), "-e", "stderr", "-c", file.toString())
+                : List.of("haproxy", "-db", "-f", file.toString());
+        RunningProcess balancer = RunningProcess.start(directory, command);
+        balancers.add(balancer);
+        cluster.await("the balancer to listen", () -> isOpen(port) || !balancer.isAlive());
+        assertThat(balancer.isAlive()).as(balancer.text()).isTrue();
+        environment.put("RAFT_ENDPOINTS", (hasTls ? "https" : "http") + "://localhost:" + port);
+        run("health --wait 1m --all");
+    }
+
+    /** Keeps all files of nginx in the test's directory. */
+    private static String wholeNginx(String http) {
+        String paths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                .map(kind -> kind + "_temp_path " + kind + ";\n")
+                .collect(Collectors.joining());
+        return "daemon off; master_process off; pid nginx.pid; error_log stderr; events {}\nhttp {\naccess_log off;\n"
+                + paths + http + "}\n";
+    }
+
+    private RunningProcess begin(String arguments) {
+        List<String> command = RealCluster.clientCommand();
+        command.addAll(List.of(arguments.split(" ", -1)));
+        return RunningProcess.start(directory, command, environment);
+    }
+
+    private RunningProcess exit(String arguments) throws InterruptedException {
+        RunningProcess client = begin(arguments);
+        client.awaitExit(RunningProcess.LIMIT);
+        return client;
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    private String run(String arguments) throws InterruptedException {
+        RunningProcess client = exit(arguments);
+        assertThat(client.exitCode()).as("%s: %s", arguments, client.text()).isZero();
+        return client.text();
+    }
+}
