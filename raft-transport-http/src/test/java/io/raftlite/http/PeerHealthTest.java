@@ -51,7 +51,7 @@ class PeerHealthTest {
         health.accepted(now);
 
         assertThat(lines()).hasSize(2).last().asString().contains("reaches peer again");
-        assertThat(health.status().reachable()).isTrue();
+        assertThat(health.status(false).reachable()).isTrue();
     }
 
     @Test
@@ -62,7 +62,7 @@ class PeerHealthTest {
             after(5);
             fail();
             health.onMessage(headers(), now);
-            assertThat(health.status().reachable()).isFalse();
+            assertThat(health.status(false).reachable()).isFalse();
         }
 
         assertThat(lines()).hasSize(1);
@@ -91,14 +91,14 @@ class PeerHealthTest {
         health.refused(Refusal.sameId(B), now);
 
         assertThat(lines()).isEmpty();
-        assertThat(health.status().lastRefusal()).contains("has the id of this node");
+        assertThat(health.status(false).lastRefusal()).contains("has the id of this node");
     }
 
     @Test
     void a_peer_that_stops_causes_no_warning() {
         health.refused(Refusal.stopping(), now);
 
-        assertThat(health.status().lastRefusal()).isEmpty();
+        assertThat(health.status(false).lastRefusal()).isEmpty();
         assertThat(lines()).isEmpty();
     }
 
