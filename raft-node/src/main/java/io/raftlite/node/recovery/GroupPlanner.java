@@ -248,7 +248,12 @@ final class GroupPlanner {
 
     private GroupOrder forcing(List<Copy> continuing, Copy source) {
         SortedSet<String> retired = pendingClusters();
-        copies.forEach(copy -> retired.add(copy.cluster()));
+        // A fixed group may have begun at a node that has not learned of the run-time group with its name. It must not
+        // join that.
+        copies.stream()
+                .filter(copy -> !copy.isEmpty()
+                        || copy.groupId().isEmpty() == source.groupId().isEmpty())
+                .forEach(copy -> retired.add(copy.cluster()));
         long done = Math.max(
                 recoveries(continuing),
                 entry.map(known -> known.members().recoveries()).orElse(0L));

@@ -157,6 +157,22 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void an_empty_fixed_group_does_not_join_the_run_time_group_with_its_name() {
+        new Disk("C", "ABC").endsAt(5);
+        new Disk("D", "ABD")
+                .with(fixed -> {
+                    fixed.groupId = "";
+                    fixed.cluster = "fixed";
+                })
+                .endsAt(0);
+
+        GroupOrder order = plan("AB").order();
+
+        assertThat(order.retired()).containsExactly("old");
+        assertThat(order.makesJoin(copies.get(1).birth(), nodes("AB"))).isFalse();
+    }
+
+    @Test
     void a_copy_that_missed_its_delete_is_not_revived() {
         new Disk("C", "ABC").endsAt(5);
         assertThat(plan("AB").outcome()).isEqualTo(Outcome.RECOVERED);
