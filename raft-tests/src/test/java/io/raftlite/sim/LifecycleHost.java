@@ -125,6 +125,11 @@ final class LifecycleHost implements SimMachine {
         note(() -> "cannot start: " + failure.getMessage());
         run.count(LifecycleSituation.START_REFUSED, true);
         refusal = failure.withFlags();
+        if (refusal.contains("has only the state with which the old one began") && hasOnlyInitialBackup()) {
+            // The operator does what the refusal says.
+            wipe(random.between(SECOND / 2, 3 * SECOND));
+            return;
+        }
         boolean isOfContact = contact != null && refusal.startsWith("--join");
         SafetyChecker.require(
                 isOfContact || hasExcuse(), "a node refuses to start on its intact disk: " + id + ": " + refusal);
@@ -133,6 +138,15 @@ final class LifecycleHost implements SimMachine {
         }
         end(false);
         startIn(random.between(SECOND / 2, wasCalledWiped ? 20 * SECOND : 3 * SECOND));
+    }
+
+    /** Returns whether this node has started from the backup of a cluster that the others have recovered, and has no entry. */
+    private boolean hasOnlyInitialBackup() {
+        GroupCopy own = copy(run.checker().root().name);
+        return run.initialBackup().isPresent()
+                && own != null
+                && !own.isCurrent()
+                && own.status.lastIndex() < own.status.firstIndex();
     }
 
     /** Returns whether anything has happened that allows this node to halt, or to refuse its start. */

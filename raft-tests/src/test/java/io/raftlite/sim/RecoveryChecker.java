@@ -146,6 +146,7 @@ final class RecoveryChecker {
                     copy);
             requireNotOutdated(group, status.configuration());
             rewind(group);
+            rewindLaterLog(copy);
             group.cluster = copy.cluster;
             checker.committed(group, status);
         }
@@ -182,6 +183,14 @@ final class RecoveryChecker {
         return group.copyAt(node)
                 .filter(copy -> copy.lostConfigurationIndex >= entry.members().index())
                 .isPresent();
+    }
+
+    /** The survivors may have the second log of a group, and lack the end of that one too. */
+    private static void rewindLaterLog(GroupCopy leader) {
+        GroupHistory group = leader.group;
+        if (leader.logId != 0 && leader.logId != group.firstLog()) {
+            group.possibleStates.addAll(group.log(leader.logId).rewind(leader.committedIndex));
+        }
     }
 
     private void rewind(GroupHistory group) {
