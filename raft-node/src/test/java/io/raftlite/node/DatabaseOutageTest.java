@@ -56,7 +56,7 @@ class DatabaseOutageTest {
             }
         };
         int port = OneNode.freePort();
-        try (ServerSocket relay = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             threads.execute(() -> accept(relay, port));
             URI address = URI.create("http://127.0.0.1:" + relay.getLocalPort());
             NodeConfig founder = NodeConfig.builder("sum", "A", Map.of("A", address))
