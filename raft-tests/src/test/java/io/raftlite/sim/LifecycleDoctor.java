@@ -87,6 +87,9 @@ final class LifecycleDoctor {
         return !run.host(node).isInstalled()
                 || !checker.nodes().contains(node)
                 || (member.incarnation() != 0 && group.hasLostDisk(node, group.committed))
+                // The checker has not seen a copy that a lost node has created after its return.
+                || copy.filter(own -> member.incarnation() != 0 && member.incarnation() != own.incarnation)
+                        .isPresent()
                 || copy.filter(own -> !group.isOfFirstLog(own)).isPresent()
                 || (isFixed && copy.filter(GroupCopy::runs).isEmpty());
     }

@@ -241,12 +241,17 @@ final class LifecycleHost implements SimMachine {
         wasCalledWiped = false;
         isLost = false;
         hasReturned = false;
-        if (contact != null && run.host(contact).isLost) {
-            contact = run.operator().anyNodeBut(id);
-        }
+        replaceLostContact();
         refusal = "";
         volume = new MemoryVolume(random.next(), this::syncing);
         startIn(downNanos);
+    }
+
+    /** Lost nodes that come back with their majority are another cluster, which a new node would join. */
+    private void replaceLostContact() {
+        if (contact != null && run.host(contact).isLost) {
+            contact = run.operator().anyNodeBut(id);
+        }
     }
 
     /** Takes the machine out of service, and wipes its disk. */
@@ -276,6 +281,7 @@ final class LifecycleHost implements SimMachine {
             // lost.
             isLost = false;
             isInstalled = true;
+            replaceLostContact();
             copies.values().stream()
                     .filter(copy -> copy.durableIndex == 0)
                     .forEach(copy -> copy.state = GroupCopy.State.KEPT);
