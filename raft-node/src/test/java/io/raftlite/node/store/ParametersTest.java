@@ -136,9 +136,11 @@ class ParametersTest {
             follower.await(status -> !status.leader().isNone(), Duration.ofMinutes(1))
                     .join();
 
-            try (RawRequest restore = new RawRequest(portB, "POST /api/v1/restore?a=%20&force=False", 1)) {
+            try (RawRequest restore =
+                    new RawRequest(portB, "POST /api/v1/restore?a=%20&force=False&forward=false", 1)) {
                 assertThat(restore.head())
-                        .contains("Location: " + leader.config().advertise() + "/api/v1/restore?a=%20&force=false\r\n");
+                        .contains("Location: " + leader.config().advertise()
+                                + "/api/v1/restore?a=%20&force=false&forward=false\r\n");
             }
         }
     }
