@@ -125,12 +125,9 @@ public final class DatabaseSnapshots implements SnapshotStore {
         private final DiskReservation space;
         private final CompletableFuture<Archive> archive;
 
-        // The counters are guarded by the map of exports.
+        // Both counters are guarded by the map of exports.
         private int users;
         private long uses;
-
-        /** The downloads that have ended early, less those that have resumed. */
-        private int interrupted;
 
         Export(EntryId last) throws IOException {
             this.last = last;
@@ -187,17 +184,11 @@ public final class DatabaseSnapshots implements SnapshotStore {
             SharedTimer.after(KEEP, background, () -> expire(use, 0));
         }
 
-        void countInterrupted(int change) {
-            synchronized (exports) {
-                interrupted += change;
-            }
-        }
-
-        /** Returns whether the leader still has the snapshot of this copy, and the disk can spare its space. */
+        /** Returns whether the leader still waits for a peer to install this copy, and the disk can spare its space. */
         private boolean mayStay() {
             try {
                 space.requireHeadroom();
-                return files.sizeBytes(last) > 0;
+                return files.isPinned(last);
             } catch (IOException noSpace) {
                 return false;
             }
@@ -209,7 +200,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
                 if (users > 0 || uses != use) {
                     return;
                 }
-                if (mayStay && interrupted > 0 && exports.containsValue(this)) {
+                if (mayStay && exports.containsValue(this)) {
                     SharedTimer.after(KEEP, background, () -> expire(use, extensions + 1));
                     return;
                 }
@@ -267,9 +258,6 @@ public final class DatabaseSnapshots implements SnapshotStore {
             if (position >= sizeBytes()) {
                 return -1;
             }
-            if (position > 0 && nextPosition == 0) {
-                export.countInterrupted(-1);
-            }
             if (position != nextPosition || !block.hasRemaining()) {
                 export.requireHeadroom();
                 block = archive.read(position);
@@ -283,9 +271,6 @@ public final class DatabaseSnapshots implements SnapshotStore {
 
         @Override
         public void close() {
-            if (nextPosition > 0 && nextPosition < sizeBytes()) {
-                export.countInterrupted(1);
-            }
             export.leave();
         }
     }

@@ -225,6 +225,11 @@ public final class SnapshotFiles {
         }
     }
 
+    /** Returns whether a snapshot is offered to a peer. Thread-safe. */
+    public boolean isPinned(EntryId last) {
+        return pins.containsKey(last);
+    }
+
     /** Returns the size of a snapshot's file; 0 if there is none. */
     public long sizeBytes(EntryId last) throws IOException {
         String name = SnapshotFormat.fileName(last);
