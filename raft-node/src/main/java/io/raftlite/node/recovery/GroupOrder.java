@@ -18,6 +18,7 @@ import java.util.SortedSet;
  * @param forced the configuration with which the members of a retired cluster continue as {@code cluster}
  * @param removed the lost members of a group that keeps its majority
  * @param voters how many voters the group had, if {@code spares} are to restore that number; else 0
+ * @param isRunTime whether the catalog has made the group; a fixed group with its name is another one
  */
 public record GroupOrder(
         String group,
@@ -26,7 +27,8 @@ public record GroupOrder(
         Optional<Configuration> forced,
         List<Member> removed,
         int voters,
-        List<Member> spares) {
+        List<Member> spares,
+        boolean isRunTime) {
 
     /** Returns the configuration that a copy must take, if it is one of those that continue. */
     public Optional<Configuration> forcedOn(Birth copy, long incarnation) {
@@ -37,7 +39,8 @@ public record GroupOrder(
 
     /** Returns whether a copy without entries becomes a new member: its cluster is retired, or it is the new disk of a lost founder. */
     public boolean makesJoin(Birth empty, Set<String> lost) {
-        boolean isLostFounder = lost.contains(Copy.nodeOf(empty.self()))
+        boolean isLostFounder = !isRunTime
+                && lost.contains(Copy.nodeOf(empty.self()))
                 && !empty.initial().members().isEmpty();
         return !cluster.isEmpty() && (retired.contains(empty.cluster()) || isLostFounder);
     }
@@ -65,7 +68,7 @@ public record GroupOrder(
     }
 
     GroupOrder withSpares(int formerVoters, List<Member> nodes) {
-        return new GroupOrder(group, cluster, retired, forced, removed, formerVoters, nodes);
+        return new GroupOrder(group, cluster, retired, forced, removed, formerVoters, nodes, isRunTime);
     }
 
     boolean isEmpty() {

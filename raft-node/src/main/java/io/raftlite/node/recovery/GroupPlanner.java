@@ -305,7 +305,10 @@ final class GroupPlanner {
     private GroupOrder order(
             String cluster, SortedSet<String> retired, Optional<Configuration> forced, List<Member> removed) {
         retired.remove(cluster);
-        return new GroupOrder(group, cluster, retired, forced, removed, 0, List.of());
+        boolean isRunTime = entry.isPresent()
+                || copies.stream()
+                        .anyMatch(copy -> !copy.isEmpty() && !copy.groupId().isEmpty());
+        return new GroupOrder(group, cluster, retired, forced, removed, 0, List.of(), isRunTime);
     }
 
     private static SortedSet<String> nodes(List<Copy> some) {

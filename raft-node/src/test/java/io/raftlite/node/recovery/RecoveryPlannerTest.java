@@ -170,6 +170,9 @@ class RecoveryPlannerTest {
 
         assertThat(order.retired()).containsExactly("old");
         assertThat(order.makesJoin(copies.get(1).birth(), nodes("AB"))).isFalse();
+        assertThat(order.makesJoin(copies.get(1).birth(), nodes("AD")))
+                .as("as the new disk of a lost founder")
+                .isFalse();
     }
 
     @Test
