@@ -59,8 +59,15 @@ public final class SimulatedLinks {
     private final Links links;
 
     public SimulatedLinks(String name, Duration electionTimeout, Sockets sockets) {
+        this(name, electionTimeout, sockets, PeerBudgets.ofHeap().waitingBytes());
+    }
+
+    /** @param waitingBytes limits the messages that wait for one link */
+    public SimulatedLinks(String name, Duration electionTimeout, Sockets sockets, long waitingBytes) {
+        PeerBudgets usual = PeerBudgets.ofHeap();
+        PeerBudgets budgets = new PeerBudgets(usual.messages(), usual.calls(), usual.transfers(), waitingBytes);
         this.sockets = sockets;
-        this.links = new Links(name, electionTimeout, Security.NONE, SimulatedNetwork::new);
+        this.links = new Links(name, electionTimeout, Security.NONE, SimulatedNetwork::new, budgets);
     }
 
     public Links links() {

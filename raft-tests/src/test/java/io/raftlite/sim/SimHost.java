@@ -162,8 +162,9 @@ final class SimHost implements SimMachine {
             GroupsDirectory disk =
                     MemoryVolume.openGroups(id.value(), world.settings().sizes());
             if (!own.hasEnded()) {
+                long waitingBytes = 16L * world.connections().socketBytes();
                 links = new SimulatedLinks(
-                        id.value(), ELECTION_TIMEOUT, world.sockets().of(this, own));
+                        id.value(), ELECTION_TIMEOUT, world.sockets().of(this, own), waitingBytes);
                 host = new SimulatedHost(disk, links.links());
             }
         });

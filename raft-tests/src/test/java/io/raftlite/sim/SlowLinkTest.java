@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A follower catches up over 1 Mbit/s, on the production engine and its links. */
 class SlowLinkTest {
     @ParameterizedTest
-    @CsvSource({"1, 25", "20, 15", "1, 300"})
+    @CsvSource({"1, 25", "20, 15", "1, 300", "20, 60"})
     @SuppressWarnings("unchecked")
     void catching_up_costs_little_more_than_the_missing_bytes(int groups, int commands) throws Exception {
         var run = (ToDoubleBiFunction<Integer, Integer>) new EngineClassLoader(Map.of())
@@ -60,7 +60,7 @@ class SlowLinkTest {
             world.sockets().ended(world.host(SLOW).jvm(), true);
             world.network().heal();
             world.network().bandwidth(LEADER, SLOW, BYTES_PER_SECOND);
-            for (int seconds = 0; seconds < 300 && !lagging.stream().allMatch(Simulation::isConverged); seconds++) {
+            for (int seconds = 0; seconds < 400 && !lagging.stream().allMatch(Simulation::isConverged); seconds++) {
                 world.first().run(Duration.ofSeconds(1));
             }
 

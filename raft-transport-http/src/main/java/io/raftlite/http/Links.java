@@ -84,7 +84,7 @@ public final class Links implements AutoCloseable {
         this(name, electionTimeout, security, network, PeerBudgets.ofHeap());
     }
 
-    private Links(
+    Links(
             String name,
             Duration electionTimeout,
             Security security,

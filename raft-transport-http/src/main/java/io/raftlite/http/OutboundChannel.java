@@ -90,8 +90,9 @@ final class OutboundChannel {
     }
 
     /** Sends a message as soon as possible, or drops it if the queue is full. */
-    void send(Message message) {
+    void send(Message request) {
         synchronized (link) {
+            Message message = waiting.trimAfterGap(request);
             FrameWriter buffer = link.buffer();
             if (state == State.OPEN
                     && buffer != null
@@ -119,8 +120,9 @@ final class OutboundChannel {
 
     private void enqueue(Message message) {
         long before = waiting.bytes();
-        boolean fits = waiting.isEmpty() || link.hasCapacity(SendQueue.bytes(message));
-        if (!isClosed && fits && (link.lane() == Lane.CONTROL || !isBackedOff())) {
+        if (!link.hasCapacity(before, SendQueue.bytes(message))) {
+            waiting.drop(message);
+        } else if (!isClosed && (link.lane() == Lane.CONTROL || !isBackedOff())) {
             waiting.add(message);
             link.addWaitingBytes(waiting.bytes() - before);
             schedule();

@@ -36,6 +36,9 @@ final class OutboundLink {
     /** The chunk size of a long write: small enough for a live node on a slow network to accept one between two checks. */
     private static final int WRITE_BYTES = 64 << 10;
 
+    /** What may wait in each channel of a full link. */
+    private static final int RESERVED_BYTES = 4 << 10;
+
     /** What a write uses in a socket's buffer besides its bytes. */
     private static final int OVERHEAD_BYTES = 1 << 10;
 
@@ -76,7 +79,7 @@ final class OutboundLink {
     /**
      * @param node {@code http://HOST:PORT} or {@code https://HOST:PORT}
      * @param hasGroups whether the node has groups, which may be quiescent
-     * @param maxWaitingBytes the maximum bytes that wait in all channels; beyond that, each may hold one append
+     * @param maxWaitingBytes the maximum bytes that wait in all channels; one append may exceed it
      */
     OutboundLink(URI node, Lane lane, boolean hasGroups, Network network, Timeouts timeouts, long maxWaitingBytes) {
         this.maxWaitingBytes = maxWaitingBytes;
@@ -108,9 +111,15 @@ final class OutboundLink {
         return ready.isEmpty() && buffer.sizeBytes() < BATCH_BYTES;
     }
 
-    /** Returns whether more bytes may wait in a channel. */
-    boolean hasCapacity(long bytes) {
-        return waitingBytes + bytes <= maxWaitingBytes;
+    /**
+     * Returns whether more bytes may wait in a channel. Half of the limit is for the first append of each channel, so groups that
+     * catch up do not keep the others out.
+     */
+    boolean hasCapacity(long channelBytes, long moreBytes) {
+        if (channelBytes + moreBytes <= RESERVED_BYTES || moreBytes == 0) {
+            return true;
+        }
+        return channelBytes == 0 ? waitingBytes < maxWaitingBytes : waitingBytes + moreBytes <= maxWaitingBytes / 2;
     }
 
     /** Adjusts the total of the bytes that wait in the channels; {@code bytes} may be negative. */

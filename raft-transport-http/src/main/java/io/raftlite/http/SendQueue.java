@@ -19,6 +19,9 @@ final class SendQueue {
     private final ArrayDeque<Message> messages = new ArrayDeque<>(0);
     private long bytes;
 
+    /** The index of the last entry that was dropped; negative once entries were sent after it. */
+    private long gapIndex = -1;
+
     /** Returns the size of the entries in a message. */
     static long bytes(Message message) {
         long bytes = 0;
@@ -49,7 +52,40 @@ final class SendQueue {
         if (messages.isEmpty() || (messages.size() < maxMessages && bytes + more <= MAX_BYTES)) {
             messages.add(message);
             bytes += more;
+        } else {
+            drop(message);
         }
+    }
+
+    /** Records that a message is not sent. The leader repeats it when the peer has refused a later append. */
+    void drop(Message message) {
+        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
+            gapIndex = append.lastIndex();
+        }
+    }
+
+    /**
+     * Returns the message to send instead of this one. The peer refuses an append that continues a dropped one, so that goes
+     * without its entries; the refusal makes the leader go back.
+     */
+    Message trimAfterGap(Message message) {
+        if (gapIndex < 0
+                || !(message instanceof Message.AppendRequest append)
+                || append.entries().isEmpty()) {
+            return message;
+        }
+        if (append.previous().index() != gapIndex) {
+            gapIndex = -1;
+            return message;
+        }
+        gapIndex = append.lastIndex();
+        return new Message.AppendRequest(
+                append.envelope(),
+                append.term(),
+                append.previous(),
+                List.of(),
+                append.leaderCommit(),
+                append.readSequence());
     }
 
     Message first() {
