@@ -29,7 +29,7 @@
         <module>raft-core</module>
         <module>raft-transport-http</module>
         <module>raft-node</module>
-        <module>raft-client/tls</module>
+        <module>raft-client/common</module>
         <module>raft-client</module>
         <module>raft-tests</module>
     </modules>
@@ -103,7 +103,7 @@
         <dependencies>
             <dependency>
                 <groupId>io.raftlite</groupId>
-                <artifactId>raft-tls</artifactId>
+                <artifactId>raft-common</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -20,7 +20,7 @@
     <dependencies>
         <dependency>
             <groupId>io.raftlite</groupId>
-            <artifactId>raft-tls</artifactId>
+            <artifactId>raft-common</artifactId>
         </dependency>
         <dependency>
             <groupId>com.squareup.okhttp3</groupId>

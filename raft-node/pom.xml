@@ -28,7 +28,7 @@
         </dependency>
         <dependency>
             <groupId>io.raftlite</groupId>
-            <artifactId>raft-tls</artifactId>
+            <artifactId>raft-common</artifactId>
         </dependency>
         <dependency>
             <!-- Judges the health of the cluster for the page. The archive for machines that run nodes has its program, too. -->

@@ -23,6 +23,10 @@
             <artifactId>raft-core</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.raftlite</groupId>
+            <artifactId>raft-common</artifactId>
+        </dependency>
+        <dependency>
             <groupId>com.squareup.okhttp3</groupId>
             <artifactId>okhttp-jvm</artifactId>
         </dependency>

@@ -44,7 +44,7 @@
             </dependency>
             <dependency>
                 <groupId>io.raftlite</groupId>
-                <artifactId>raft-tls</artifactId>
+                <artifactId>raft-common</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

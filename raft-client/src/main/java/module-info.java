@@ -6,7 +6,7 @@
 @SuppressWarnings("requires-automatic")
 module io.raftlite.client {
     requires com.google.gson;
-    requires io.raftlite.tls;
+    requires io.raftlite.common;
     requires okhttp3;
     requires org.slf4j;
     requires static HdrHistogram;

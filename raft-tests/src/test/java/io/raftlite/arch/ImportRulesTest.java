@@ -67,6 +67,8 @@ final class ImportRulesTest {
     private static final String DISK = "io.raftlite.node.storage";
     private static final String CLIENT = "io.raftlite.client";
     private static final String CLIENT_TEXT = "io.raftlite.client.text";
+    private static final String COMMON = "io.raftlite.common";
+    private static final String API_RECORDS = "io.raftlite.protocol";
     private static final String TLS = "io.raftlite.tls";
     private static final String CLIENT_RECIPES = "io.raftlite.client.recipes";
     private static final String CLIENT_CLI = "io.raftlite.client.cli";
@@ -398,6 +400,8 @@ final class ImportRulesTest {
                     DISK,
                     CLIENT,
                     CLIENT_TEXT,
+                    COMMON,
+                    API_RECORDS,
                     TLS,
                     CLIENT_RECIPES,
                     CLIENT_CLI);
@@ -487,13 +491,13 @@ final class ImportRulesTest {
         });
     }
 
-    /** Matches classes of other projects, and those in these packages of ours. */
+    /** Matches classes of other projects, those that all modules share, and those in these packages of ours. */
     private static DescribedPredicate<JavaClass> areNotOursExcept(String... packages) {
         List<String> names = Stream.of(packages).toList();
         return describe("of ours are in " + names, used -> {
             String name = used.getBaseComponentType().getPackageName();
             boolean ours = name.equals(CORE) || name.startsWith(CORE + ".");
-            return !ours || names.contains(name);
+            return !ours || name.equals(COMMON) || name.equals(API_RECORDS) || names.contains(name);
         });
     }
 }

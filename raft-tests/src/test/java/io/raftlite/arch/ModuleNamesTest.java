@@ -21,7 +21,7 @@ class ModuleNamesTest {
             Pattern.compile("<Automatic-Module-Name>(.+)</Automatic-Module-Name>|^module (\\S+)", Pattern.MULTILINE);
     private static final Map<String, String> NAMES = Map.of(
             "raft-client", "io.raftlite.client",
-            "raft-client/tls", "io.raftlite.tls",
+            "raft-client/common", "io.raftlite.common",
             "raft-core", "io.raftlite.core",
             "raft-node", "io.raftlite.node",
             "raft-tests", "io.raftlite.sim",

@@ -9,12 +9,16 @@
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>raft-tls</artifactId>
+    <artifactId>raft-common</artifactId>
 
-    <name>Raft Lite TLS</name>
-    <description>Reads certificates and keys, for clients and nodes of Raft Lite.</description>
+    <name>Raft Lite Common</name>
+    <description>What clients and nodes of Raft Lite share. Internal: programs must not use it.</description>
 
     <dependencies>
+        <dependency>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>

@@ -1,0 +1,12 @@
+/** What the client, the transport and the node share. No other module may use it. */
+// The modules that use this one are built after it, so the compiler cannot find them.
+@SuppressWarnings("module")
+module io.raftlite.common {
+    requires com.google.gson;
+    requires static org.jspecify;
+
+    exports io.raftlite.tls to
+            io.raftlite.client,
+            io.raftlite.http,
+            io.raftlite.node;
+}
