@@ -313,8 +313,8 @@ final class SafetyChecker implements Observer {
         }
         require(
                 committedLog.result(index).filter(result::equals).isPresent(),
-                () -> server.id() + "'s state machine answered otherwise to the command at index " + index
-                        + " than it must: " + committedLog.describe(index));
+                () -> server.id() + "'s state machine returned a wrong result for the command at index " + index + ": "
+                        + committedLog.describe(index));
     }
 
     /** Checks that an acknowledged command is committed unchanged, and was applied. */

@@ -133,7 +133,7 @@ final class StateMachineChecks {
                 .append(seed)
                 .append(", ")
                 .append(steps.size())
-                .append(" commands, captured behind the first ")
+                .append(" commands, with a snapshot after the first ")
                 .append(cut)
                 .append("; this seed alone: .seeds(")
                 .append(seed)

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,8 +87,8 @@ class GuideTest {
                         .run());
 
         assertThat(shown).hasSize(2);
-        assertThat(alone).hasMessageContainingAll(lines(shown.get(0)));
-        assertThat(inACluster).hasMessageContainingAll(lines(shown.get(1)));
+        assertThat(alone.getMessage()).containsPattern(abridged(shown.get(0)));
+        assertThat(inACluster.getMessage()).containsPattern(abridged(shown.get(1)));
     }
 
     @Test
@@ -120,8 +121,17 @@ class GuideTest {
         return library.substring(0, library.indexOf("/org/slf4j/"));
     }
 
-    private static CharSequence[] lines(String block) {
-        return block.lines().toArray(String[]::new);
+    /** Returns a pattern for output that the guide abridges. Numbers and servers may differ, because a change of the core alters each run. */
+    private static Pattern abridged(String block) {
+        String pattern = block.lines()
+                .flatMap(line -> Stream.of(line.split("…")))
+                .map(String::strip)
+                .filter(part -> !part.isEmpty())
+                .map(part -> Stream.of(part.split("\\b([0-9][0-9a-f]*|[A-E])\\b", -1))
+                        .map(Pattern::quote)
+                        .collect(Collectors.joining("\\w+")))
+                .collect(Collectors.joining(".*?"));
+        return Pattern.compile(pattern, Pattern.DOTALL);
     }
 
     private Supplier<StateMachine> machine(String name) {

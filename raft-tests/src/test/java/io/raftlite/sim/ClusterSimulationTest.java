@@ -74,7 +74,7 @@ class ClusterSimulationTest {
                         return bytes(applied + " in this process");
                     }
                 },
-                "'s state machine answered otherwise to the command at index ");
+                "'s state machine returned a wrong result for the command at index ");
     }
 
     @Test
@@ -102,7 +102,7 @@ class ClusterSimulationTest {
         };
         assertThatExceptionOfType(SimulationException.class)
                 .isThrownBy(() -> of(WordListMachine::new).upgradedFrom(earlier).run())
-                .withMessageContaining("answered otherwise to the command");
+                .withMessageContaining("returned a wrong result for the command");
     }
 
     private static final class Before extends TypedMachine<Before.Add, Long, Long> {
@@ -173,7 +173,7 @@ class ClusterSimulationTest {
                         return out -> out.write(now);
                     }
                 },
-                "'s state machine answered otherwise to the command at index ");
+                "'s state machine returned a wrong result for the command at index ");
     }
 
     @Test

@@ -276,7 +276,7 @@ class RecordingPageTest {
         SimulationException failure = catchThrowableOfType(SimulationException.class, broken::run);
 
         String failureReport = data(Files.readString(file)).get("story").getAsString();
-        assertThat(failureReport).contains("'s state machine answered otherwise");
+        assertThat(failureReport).contains("'s state machine returned a wrong result");
         assertThat(failure).hasMessageStartingWith(failureReport);
     }
 
