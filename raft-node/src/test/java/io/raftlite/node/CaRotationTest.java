@@ -3,10 +3,7 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.Envelope;
-import io.raftlite.NodeId;
 import io.raftlite.http.Links;
-import io.raftlite.http.codec.WireHeaders;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
@@ -176,18 +173,15 @@ class CaRotationTest {
     }
 
     @Test
-    void the_stream_of_a_member_of_the_old_ca_is_closed() throws Exception {
+    void the_link_of_a_plain_node_of_the_old_ca_is_closed() throws Exception {
         try (RaftNode node = KeyValueNode.start(config("B"));
-                Socket stream = connect(certificate("B", OLD))) {
-            StringBuilder headers = new StringBuilder("Connection: upgrade\r\nUpgrade: raft-lite\r\n");
-            WireHeaders.of(new Envelope(node.served().report().cluster(), NodeId.of("B"), NodeId.of("A"), 0, 0, 1), "B")
-                    .write((name, value) ->
-                            headers.append(name).append(": ").append(value).append("\r\n"));
-            assertThat(get(stream, "/stream/control", headers.toString())).contains("HTTP/1.1 101");
+                Socket link = connect(certificate("B", OLD))) {
+            assertThat(get(link, Links.PATHS.get(0), "Connection: upgrade\r\nUpgrade: raft-lite\r\n"))
+                    .contains("HTTP/1.1 101");
 
             removeOldCa();
 
-            awaitEnd(stream);
+            awaitEnd(link);
         }
     }
 

@@ -129,23 +129,6 @@ class RestoreCapacityTest {
         }
     }
 
-    /** Release 1.1 copies the old state into its heap after the commit. */
-    @Test
-    void a_member_of_release_1_1_whose_heap_cannot_hold_the_old_state_prevents_the_restore() throws Exception {
-        paddingBytes = 10_000;
-        try (FakeLeader member = member("{\"restoreLimitBytes\":9000,\"version\":\"1.1.0\"}")) {
-            addMember(member.address());
-
-            assertThatThrownBy(() -> node.restore(backup))
-                    .isInstanceOf(RaftException.Rejected.class)
-                    .hasMessageContaining("upgrade it");
-            paddingBytes = 0;
-            node.restore(backup);
-
-            assertThat(sum()).isEqualTo(1);
-        }
-    }
-
     @Test
     void a_state_that_cannot_be_written_prevents_the_restore_and_halts_nobody() throws Exception {
         paddingBytes = -1;

@@ -118,6 +118,9 @@ final class AdmissionCheck {
 
     Optional<Refusal> refusal(WireHeaders headers) {
         Envelope envelope = headers.envelope();
+        if (headers.isOfUnsupportedRelease()) {
+            return Optional.of(Refusal.unsupportedRelease(envelope.from()));
+        }
         // The address is checked before the cluster, because the cluster's id depends on the addresses: correcting the
         // address corrects both.
         if (!envelope.to().equals(identity.self())) {

@@ -42,8 +42,7 @@ final class InboundLink {
     private final Links links;
     private final Lane lane;
     private final Network.Incoming connection;
-    private final boolean hasLabels;
-    private final LinkReader frames;
+    private final LinkReader frames = new LinkReader(this::take);
     private final Runnable flush = this::flush;
     private final Map<Long, InboundChannel> channels = new ConcurrentHashMap<>();
 
@@ -60,7 +59,7 @@ final class InboundLink {
     private boolean hasResponses;
 
     // Guarded by this object.
-    private final FrameWriter out;
+    private final FrameWriter out = new FrameWriter();
 
     /**
      * The results of calls. They are sent in parts, so that responses to appends do not wait behind a large one. Their
@@ -73,14 +72,10 @@ final class InboundLink {
 
     private volatile boolean isEnded;
 
-    /** @param hasLabels false for a stream of release 1.1, which has only channel 0 */
-    InboundLink(Links links, Lane lane, Network.Incoming connection, boolean hasLabels) {
+    InboundLink(Links links, Lane lane, Network.Incoming connection) {
         this.links = links;
         this.lane = lane;
         this.connection = connection;
-        this.hasLabels = hasLabels;
-        this.frames = new LinkReader(hasLabels, this::take);
-        this.out = new FrameWriter(hasLabels);
     }
 
     Lane lane() {
@@ -159,7 +154,7 @@ final class InboundLink {
     }
 
     /** Adds a channel whose sender is admitted. */
-    void add(long number, InboundChannels group, WireHeaders headers) {
+    private void add(long number, InboundChannels group, WireHeaders headers) {
         InboundChannel channel = new InboundChannel(this, number, group, headers);
         frames.allowLargeFrames();
         channels.put(number, channel);
@@ -214,14 +209,9 @@ final class InboundLink {
 
     /** Ends a channel, unless the other node has ended it. */
     void close(long number, InboundChannel channel) {
-        if (!channels.remove(number, channel)) {
-            return;
-        }
-        if (hasLabels) {
+        if (channels.remove(number, channel)) {
             append(LinkFrame.CLOSE, number);
             flush();
-        } else {
-            end();
         }
     }
 
@@ -281,7 +271,7 @@ final class InboundLink {
      * count: the socket is read first, and a late check counts as one period.
      */
     void checkLater() {
-        boolean isMonitored = lane == Lane.CONTROL && hasLabels && links.group("") == null;
+        boolean isMonitored = lane == Lane.CONTROL && links.group("") == null;
         long periodNanos = links.timeouts().checkNanos(isMonitored);
         Runnable check = () -> {
             silentNanos = isActive ? 0 : silentNanos + periodNanos;

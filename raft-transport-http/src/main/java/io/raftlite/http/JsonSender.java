@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * appends.
  */
 final class JsonSender {
+    /** Where a node responds to an upgrade with its headers. The form is that of release 1.2, which knows no other. */
+    static final String PROBE_PATH = "/stream/bulk";
+
     private static final MediaType JSON = MediaType.get(JsonEncoder.CONTENT_TYPE);
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
 
@@ -174,12 +177,12 @@ final class JsonSender {
         }
     }
 
-    /** Asks for the peer's headers. Opening a stream for appends and ending it has no effect on the peer. */
+    /** Asks for the peer's headers. That has no effect on the peer. */
     void probe(Envelope hello) {
         if (!isProbing.getAndSet(true)) {
             start(() -> {
                 try {
-                    execute(LinkSocket.upgrade(request(Lane.BULK.streamPath(), hello)), hello, null);
+                    execute(LinkSocket.upgrade(request(PROBE_PATH, hello)), hello, null);
                 } finally {
                     isProbing.set(false);
                 }

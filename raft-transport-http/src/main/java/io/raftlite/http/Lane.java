@@ -11,17 +11,10 @@ enum Lane {
     /** For appends and calls, and their responses. */
     BULK("bulk");
 
-    private final String path;
     private final String linkPath;
 
     Lane(String name) {
-        this.path = "/stream/" + name;
         this.linkPath = "/raft/v1/links/" + name;
-    }
-
-    /** Returns the path on which a node of release 1.1 without groups opens a stream: a link with one channel, and no labels. */
-    String streamPath() {
-        return path;
     }
 
     /** Returns the path that opens a connection for all groups of a node. */
@@ -35,7 +28,7 @@ enum Lane {
 
     static Optional<Lane> ofPath(String path) {
         return Arrays.stream(values())
-                .filter(lane -> path.equals(lane.path) || path.equals(lane.linkPath))
+                .filter(lane -> path.equals(lane.linkPath))
                 .findFirst();
     }
 }

@@ -134,18 +134,13 @@ public final class Links implements AutoCloseable {
                     .or(() -> isClosed ? Optional.of(Refusal.stopping()) : Optional.empty())
                     .ifPresentOrElse(
                             refusal -> Responder.refuse(exchange, refusal),
-                            () -> InboundConnection.upgrade(
-                                    exchange, connection -> accept(lane.get(), connection, true)));
+                            () -> InboundConnection.upgrade(exchange, connection -> accept(lane.get(), connection)));
         }
     }
 
-    /**
-     * Takes a connection that another node has opened.
-     *
-     * @param hasLabels false for a stream of release 1.1
-     */
-    InboundLink accept(Lane lane, Network.Incoming connection, boolean hasLabels) {
-        InboundLink link = new InboundLink(this, lane, connection, hasLabels);
+    /** Takes a connection that another node has opened. */
+    InboundLink accept(Lane lane, Network.Incoming connection) {
+        InboundLink link = new InboundLink(this, lane, connection);
         List<InboundLink> unused;
         synchronized (this) {
             unused = incoming.stream().filter(InboundLink::isUnused).toList();

@@ -132,8 +132,7 @@ final class OutboundChannel {
     /** Sends a call as soon as possible, and returns false if the peer cannot take it now. */
     boolean send(PeerCall call) {
         synchronized (link) {
-            Receiver to = receiver;
-            if (isClosed || isBackedOff() || (to != null && !to.headers.hasLinks())) {
+            if (isClosed || isBackedOff()) {
                 return false;
             }
             // Calls that have ended while they waited would pile up behind a write that blocks.
@@ -270,7 +269,6 @@ final class OutboundChannel {
 
     private void accepted(long channelId, WireHeaders headers) {
         long since;
-        List<PeerCall> unsupported = List.of();
         synchronized (link) {
             if (number != channelId || state != State.OPENING) {
                 return;
@@ -284,11 +282,9 @@ final class OutboundChannel {
             if (number == channelId) {
                 state = State.OPEN;
                 refusals.end();
-                unsupported = headers.hasLinks() ? unsupported : takeCalls();
                 schedule();
             }
         }
-        unsupported.forEach(call -> call.fail("it runs an earlier release now"));
         link.write();
     }
 

@@ -237,10 +237,10 @@ final class OutboundLink {
     private final class Connection implements Network.Listener {
         private static final long NO_PROBE = -1;
 
-        private final LinkReader frames = new LinkReader(true, this::take);
+        private final LinkReader frames = new LinkReader(this::take);
         private final Network.Outgoing socket = network.connect(node, lane, this);
-        private FrameWriter filling = new FrameWriter(true);
-        private FrameWriter writing = new FrameWriter(true);
+        private FrameWriter filling = new FrameWriter();
+        private FrameWriter writing = new FrameWriter();
         private boolean isOpen;
         private boolean hasEnded;
         private boolean isWriting;

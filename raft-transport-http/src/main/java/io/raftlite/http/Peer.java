@@ -74,7 +74,7 @@ final class Peer {
     }
 
     PeerStatus status() {
-        return health.status(sender.isUpgradeRefused());
+        return health.status(sender.isUpgradeRefused() && health.isHeard());
     }
 
     AddressResolver resolver() {
@@ -177,7 +177,7 @@ final class Peer {
             // The peer's process was restarted, so the requests to the old one will get no response.
             sender.abort(headers.run());
         }
-        sender.onHeaders(headers);
+        sender.heard();
         return isNew;
     }
 
@@ -246,6 +246,10 @@ final class Peer {
     }
 
     private boolean isAdmitted(WireHeaders headers) {
+        if (headers.isOfUnsupportedRelease()) {
+            responseRefused(Refusal.unsupportedRelease(id));
+            return false;
+        }
         long incarnation = headers.envelope().incarnation();
         Peering expected = peering;
         if (!expected.admits(incarnation)) {

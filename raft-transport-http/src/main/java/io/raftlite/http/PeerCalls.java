@@ -22,7 +22,7 @@ import okhttp3.Response;
  * Sends calls to peers, each once, and returns the results of their {@link Callee}. Made by {@link HttpTransport#calls}.
  * Thread-safe; no method waits for the network.
  *
- * <p>Calls travel on the link for appends. To a node of release 1.1, with {@link Wire#JSON}, and while there is no link,
+ * <p>Calls travel on the link for appends. With {@link Wire#JSON}, and while there is no link,
  * each is an HTTP request. A group then runs at most 24 at a time to a node, and all groups of a port 48; others wait.
  */
 public final class PeerCalls implements AutoCloseable {

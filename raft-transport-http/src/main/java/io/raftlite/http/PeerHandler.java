@@ -13,13 +13,14 @@ import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.xnio.IoUtils;
 
 /**
  * Receives the requests of the peers; made by {@link HttpTransport#handler}.
@@ -31,10 +32,13 @@ import java.util.stream.Stream;
  * <p>It never blocks the I/O thread that calls it. The server must keep idle connections open for at least 60 seconds.
  */
 public final class PeerHandler implements HttpHandler {
+    /** The second path is only for nodes of release 1.1, which learn there why they are refused. */
+    private static final List<String> PROBE_PATHS = List.of(JsonSender.PROBE_PATH, "/stream/control");
+
     /** The paths to route to this handler. */
-    public static final List<String> PATHS = Stream.concat(
-                    Arrays.stream(Rpc.values()).map(Rpc::path),
-                    Arrays.stream(Lane.values()).flatMap(lane -> Stream.of(lane.streamPath(), lane.linkPath())))
+    public static final List<String> PATHS = Stream.of(
+                    Arrays.stream(Rpc.values()).map(Rpc::path).toList(), Links.PATHS, PROBE_PATHS)
+            .flatMap(List::stream)
             .toList();
 
     /** The maximum size of a body: enough for a command of 1 MiB whose characters must all be escaped in JSON. */
@@ -64,28 +68,32 @@ public final class PeerHandler implements HttpHandler {
     /** Handles a request on an I/O thread of Undertow. */
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        Optional<Lane> lane = Lane.ofPath(exchange.getRequestPath());
-        if (lane.isEmpty()) {
+        boolean isLink = Links.PATHS.contains(exchange.getRequestPath());
+        if (!isLink && !PROBE_PATHS.contains(exchange.getRequestPath())) {
             handler.handleRequest(exchange);
         } else if (!exchange.getRequestMethod().equals(Methods.GET)) {
             Responder.methodNotAllowed(exchange, "GET");
-        } else if (Links.PATHS.contains(exchange.getRequestPath())) {
+        } else if (isLink) {
             links.handler().handleRequest(exchange);
         } else if (InboundConnection.isUpgradeRequest(exchange)) {
-            Consumer<Refusal> refuse = refusal -> Responder.refuse(exchange, refusal);
-            channels.admit(Responder.headers(exchange), Responder.session(exchange), refuse)
-                    .ifPresent(headers -> acceptStream(exchange, lane.get(), headers));
+            admit(exchange, Methods.GET).ifPresent(headers -> identify(exchange, headers));
         }
     }
 
-    /** A node of release 1.1 without groups opens streams: links with one channel, whose headers are those of the request. */
-    private void acceptStream(HttpServerExchange exchange, Lane lane, WireHeaders headers) {
+    private Optional<WireHeaders> admit(HttpServerExchange exchange, HttpString method) {
+        Optional<WireHeaders> headers = Responder.admit(exchange, method, channels.admission());
+        if (headers.isPresent() && transport.isClosed()) {
+            Responder.refuse(exchange, Refusal.stopping());
+            return Optional.empty();
+        }
+        return headers;
+    }
+
+    /** Responds to a {@linkplain JsonSender#probe probe} with this node's headers, and ends its connection. */
+    private void identify(HttpServerExchange exchange, WireHeaders headers) {
         Responder.identify(exchange, channels.admission().identity(headers));
-        InboundConnection.upgrade(exchange, connection -> {
-            InboundLink link = links.accept(lane, connection, false);
-            link.add(0, channels, headers);
-            return link;
-        });
+        exchange.upgradeChannel(InboundConnection.PROTOCOL, (connection, upgraded) -> IoUtils.safeClose(connection));
+        exchange.endExchange();
     }
 
     private void handle(HttpServerExchange exchange) {
@@ -94,12 +102,7 @@ public final class PeerHandler implements HttpHandler {
             Responder.methodNotAllowed(exchange, "POST");
             return;
         }
-        Optional<WireHeaders> headers = Responder.admit(exchange, Methods.POST, channels.admission());
-        if (headers.isPresent() && transport.isClosed()) {
-            Responder.refuse(exchange, Refusal.stopping());
-        } else if (headers.isPresent()) {
-            readBody(exchange, rpc.get(), headers.get());
-        }
+        admit(exchange, Methods.POST).ifPresent(headers -> readBody(exchange, rpc.get(), headers));
     }
 
     private void readBody(HttpServerExchange exchange, Rpc rpc, WireHeaders headers) {
@@ -140,7 +143,6 @@ public final class PeerHandler implements HttpHandler {
                 watch(exchange.getConnection(), peer.get(), headers);
             }
         }
-        // Appends of release 1.1 may overtake each other. The core handles that like any other reordering.
         channels.onRequest(headers).accept(message);
         if (transport.isClosed()) {
             open.close();

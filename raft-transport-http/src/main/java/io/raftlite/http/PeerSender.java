@@ -2,7 +2,6 @@ package io.raftlite.http;
 
 import io.raftlite.Envelope;
 import io.raftlite.Message;
-import io.raftlite.http.codec.WireHeaders;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * bounded. Messages that do not fit are dropped; the core sends them again when the response to a heartbeat shows that the
  * peer is reachable.
  *
- * <p>A node of release 1.1 without groups has no links. So if such a peer refuses the link, requests go as JSON. When the
- * peer's headers show a later release, the link is probed, and used once it is accepted.
+ * <p>A proxy between plain nodes may refuse the upgrade that opens a link. Requests then go as JSON. Whenever the peer is heard,
+ * the link is probed, and used once it is accepted.
  */
 final class PeerSender {
 
@@ -31,16 +30,13 @@ final class PeerSender {
     /** Null while the requests go on the links. */
     private volatile @Nullable JsonSender json;
 
-    /** Whether the peer's latest headers say that it takes calls on links. */
-    private volatile boolean hasLinks;
-
     PeerSender(Peer peer, Peer.Shared shared) {
         this.links = shared.links();
         this.self = shared.self();
         this.hello = self.envelope(peer.id(), 0);
         this.peer = peer;
         this.wire = shared.wire();
-        // The peers of a group have links, and a thousand groups must not each send JSON.
+        // A thousand groups must not each send JSON.
         this.mayFallBack = shared.isPlain();
         this.peering = peer.peering();
         this.pair = links.acquire(peering);
@@ -66,11 +62,11 @@ final class PeerSender {
 
     /** Sends a call on the link, and returns false if it must go as a request of its own. */
     boolean send(PeerCall call) {
-        return json == null && hasLinks && bulk.send(call);
+        return json == null && bulk.send(call);
     }
 
     /**
-     * Sends these and later requests as JSON if a failure may mean that the peer has no links. Returns whether requests go
+     * Sends these and later requests as JSON if a failure may mean that a proxy has refused the link. Returns whether requests go
      * as JSON; if so, the failure of a link says nothing about the peer.
      */
     synchronized boolean fallsBack(Failure failure, List<Message> unsent) {
@@ -90,9 +86,9 @@ final class PeerSender {
         return true;
     }
 
-    /** Returns whether requests go as JSON to a peer that has links, which shows a proxy that upgrades no connections. */
+    /** Returns whether requests go as JSON only because the link was refused. */
     boolean isUpgradeRefused() {
-        return json != null && hasLinks && wire == Wire.STREAM;
+        return json != null && wire == Wire.STREAM;
     }
 
     /** Called when the peer has accepted a channel. */
@@ -125,10 +121,9 @@ final class PeerSender {
         links.release(before);
     }
 
-    /** Called with the headers of a message of the peer. */
-    void onHeaders(WireHeaders headers) {
-        hasLinks = headers.hasLinks();
-        if (hasLinks && json != null && wire == Wire.STREAM) {
+    /** Called when a message of the peer has arrived. */
+    void heard() {
+        if (isUpgradeRefused()) {
             // Open the control channel first, or the peer takes the end of the JSON connections for a disconnect. If
             // that one is open, only the bulk link was refused.
             (control.isAccepted() ? bulk : control).probe();

@@ -72,6 +72,16 @@ record Refusal(int status, String code, String title, String detail, String hint
                 "update this node too");
     }
 
+    /** Refuses a node of release 1.1 or earlier, which cannot tell two logs apart, and lacks commands of this release. */
+    static Refusal unsupportedRelease(NodeId node) {
+        return new Refusal(
+                400,
+                "unsupported-version",
+                "Release not supported",
+                Quote.of(node.value()) + " runs release 1.1 or earlier, with which release 1.3 and later do not work",
+                "give every node release 1.2 first, and skip no release");
+    }
+
     /**
      * Refuses a member with another incarnation than {@code bound}, the one in the configuration. Released clients search
      * this hint, and that of {@link #lostEntries}, for "remove the member and add it again", so those words must stay.
@@ -159,10 +169,7 @@ record Refusal(int status, String code, String title, String detail, String hint
         return isFromNode() ? message() : detail;
     }
 
-    /**
-     * Returns whether the refusal may only mean that the peer has no links. A node of release 1.1 without groups takes the
-     * upgrade for a client's request.
-     */
+    /** Returns whether the refusal may only mean that no link gets through to the peer, so that JSON may still work. */
     boolean isForLink() {
         return !isFromNode() || !(isFromWrongNode() || CHANNEL_CODES.contains(code));
     }

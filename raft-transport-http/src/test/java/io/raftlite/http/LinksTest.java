@@ -6,12 +6,15 @@ import static io.raftlite.http.Messages.timeoutNow;
 import static io.raftlite.http.codec.Samples.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.Envelope;
 import io.raftlite.Message;
+import io.raftlite.NodeId;
 import io.raftlite.http.codec.FrameWriter;
 import io.raftlite.http.codec.HeaderLines;
 import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.LinkReader;
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.codec.WireHeaders;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,6 +168,34 @@ class LinksTest {
     }
 
     @Test
+    void the_newer_channel_of_a_sender_replaces_the_older_one() throws InterruptedException {
+        Group group = new Group("g").start();
+        try (Caller older = new Caller(there);
+                Caller newer = new Caller(there)) {
+            assertThat(older.open(1, group.a.id(), group.b)).isEqualTo("ACCEPT 1");
+            assertThat(newer.open(2, group.a.id(), group.b)).isEqualTo("ACCEPT 2");
+
+            assertThat(Await.next(older.heard)).isEqualTo("CLOSE 1");
+            assertThat(newer.heard).isEmpty();
+            assertThat(group.b.disconnected).isEmpty();
+        }
+    }
+
+    @Test
+    void only_so_many_non_members_get_a_channel() throws InterruptedException {
+        Group group = new Group("g").start();
+        try (Caller caller = new Caller(there)) {
+            // B has one peer, which has no channel: that leaves 65.
+            for (int i = 1; i <= 65; i++) {
+                assertThat(caller.open(i, NodeId.of("S" + i), group.b)).isEqualTo("ACCEPT " + i);
+            }
+
+            assertThat(caller.open(66, NodeId.of("late"), group.b)).isEqualTo("REFUSE 66");
+            assertThat(caller.open(67, group.a.id(), group.b)).isEqualTo("ACCEPT 67");
+        }
+    }
+
+    @Test
     void a_probe_gets_a_response_on_a_link_without_channels() throws InterruptedException {
         try (Caller caller = new Caller(there)) {
             for (int i = 0; i < 3; i++) {
@@ -188,7 +219,7 @@ class LinksTest {
     private static final class Caller implements Network.Listener, AutoCloseable {
         private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
         private final HttpNetwork network = new HttpNetwork("caller", new Timeouts(Await.LIMIT), Security.NONE);
-        private final LinkReader reader = new LinkReader(true, frame -> heard.add(frame.kind() + " " + frame.number()));
+        private final LinkReader reader = new LinkReader(frame -> heard.add(frame.kind() + " " + frame.number()));
         private final Network.Outgoing connection;
 
         Caller(TestLinks to) throws InterruptedException {
@@ -196,8 +227,18 @@ class LinksTest {
             assertThat(Await.next(heard)).isEqualTo("opened");
         }
 
+        /** Opens a channel to the group g, and returns the response. */
+        String open(long number, NodeId from, TestNode to) throws InterruptedException {
+            WireHeaders headers = WireHeaders.of(new Envelope(to.cluster, from, to.id(), 1, 0, 0), "");
+            write(
+                    LinkFrame.OPEN,
+                    number,
+                    new HeaderLines().add(HeaderLines.GROUP, "g").add(headers).bytes());
+            return Await.next(heard);
+        }
+
         void write(LinkFrame kind, long number, ByteBuffer... content) {
-            FrameWriter out = new FrameWriter(true);
+            FrameWriter out = new FrameWriter();
             out.write(kind, number, content);
             connection.write(out.array(), 0, out.sizeBytes());
         }

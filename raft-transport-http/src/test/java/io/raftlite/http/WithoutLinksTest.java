@@ -6,16 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
-import io.raftlite.http.codec.FrameWriter;
-import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.WireHeaders;
 import io.undertow.util.HttpString;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** B behaves like a plain node of release 1.1: it does not know the paths of links, and opens streams. */
+/** B is a plain node to which no link gets through, as behind a proxy that upgrades no connections. */
 class WithoutLinksTest {
     private final TestNode a = new TestNode("A");
     private final TestNode b = new TestNode("B");
@@ -45,14 +41,14 @@ class WithoutLinksTest {
         b.close();
     }
 
-    private void downgrade(int status) {
+    private void refuseLinks(int status) {
         Links.PATHS.forEach(path -> b.port.serve(path, exchange -> exchange.setStatusCode(status)));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 401, 404})
     void a_node_without_links_gets_even_the_first_messages_as_JSON(int status) throws InterruptedException {
-        downgrade(status);
+        refuseLinks(status);
 
         a.send(heartbeat(a, b, 1));
         a.send(append(a, b, 2));
@@ -64,7 +60,7 @@ class WithoutLinksTest {
 
     @Test
     void a_refused_upgrade_to_a_node_with_links_is_reported_until_it_succeeds() {
-        downgrade(426);
+        refuseLinks(426);
         Await.until("it is reported", () -> isSentAsJson() && a.peer().upgradeRefused());
 
         Links.PATHS.forEach(b.port::unserve);
@@ -76,7 +72,7 @@ class WithoutLinksTest {
     @ParameterizedTest
     @CsvSource({"Connection, close", "X-Forwarded-For, 127.0.0.1"})
     void the_end_of_a_connection_of_a_proxy_is_no_disconnect(String header, String value) throws InterruptedException {
-        downgrade(426);
+        refuseLinks(426);
         b.port.serve("/append_entries", exchange -> {
             exchange.getRequestHeaders().put(new HttpString(header), value);
             exchange.setPersistent(false);
@@ -92,8 +88,8 @@ class WithoutLinksTest {
     }
 
     @Test
-    void an_upgrade_and_a_downgrade_are_noticed() throws InterruptedException {
-        downgrade(404);
+    void a_proxy_that_begins_or_ceases_to_pass_links_is_noticed() throws InterruptedException {
+        refuseLinks(404);
         a.send(heartbeat(a, b, 1));
         Await.next(a.received);
 
@@ -102,7 +98,7 @@ class WithoutLinksTest {
         assertThat(b.disconnected).isEmpty();
 
         b.stopServer();
-        downgrade(404);
+        refuseLinks(404);
         b.restartServer();
         Await.until("JSON is used", () -> {
             a.send(heartbeat(a, b, 2));
@@ -136,7 +132,7 @@ class WithoutLinksTest {
 
     @Test
     void a_node_without_links_is_identified_without_a_message() {
-        downgrade(404);
+        refuseLinks(404);
 
         a.transport().members().get(b.id()).sender().probe();
 
@@ -157,69 +153,50 @@ class WithoutLinksTest {
     }
 
     @Test
-    void a_stream_carries_requests_and_probes_and_its_end_is_a_disconnect() throws Exception {
-        try (Socket stream = stream(b.id(), 101)) {
-            FrameWriter out = new FrameWriter(false);
-            out.write(0, heartbeat(b, a, 1));
-            out.write(LinkFrame.PROBE, 0);
-            stream.getOutputStream().write(out.array(), 0, out.sizeBytes());
+    void a_probe_gets_the_headers_of_the_node_and_has_no_effect() throws IOException {
+        assertThat(probe("/stream/bulk", WireHeaders.FRAMES_READ))
+                .startsWith("HTTP/1.1 101")
+                .contains("X-Raft-Name: A", "X-Raft-Frames: 17");
+        assertThat(a.received).isEmpty();
+        assertThat(a.disconnected).isEmpty();
+    }
 
-            out.consumed(out.sizeBytes());
-            out.write(0, Messages.yes(heartbeat(b, a, 1)).orElseThrow());
-            out.write(LinkFrame.PROBE, 0);
-            assertThat(stream.getInputStream().readNBytes(out.sizeBytes()))
-                    .isEqualTo(Arrays.copyOf(out.array(), out.sizeBytes()));
-        }
-
-        assertThat(Await.next(a.disconnected)).isEqualTo(b.id());
+    @ParameterizedTest
+    @ValueSource(strings = {"/stream/control", "/stream/bulk"})
+    void a_stream_of_release_1_1_is_refused_with_advice(String path) throws IOException {
+        assertThat(probe(path, 16))
+                .startsWith("HTTP/1.1 400")
+                .contains("unsupported-version", "give every node release 1.2 first");
     }
 
     @Test
-    void the_newer_stream_of_a_sender_replaces_the_older_one() throws Exception {
-        try (Socket older = stream(b.id(), 101);
-                Socket newer = stream(b.id(), 101)) {
-            assertThat(older.getInputStream().read()).isNegative();
-            assertThat(newer.isClosed()).isFalse();
-            assertThat(a.disconnected).isEmpty();
-        }
+    void the_responses_of_release_1_1_are_dropped_with_advice() {
+        refuseLinks(404);
+        b.port.serve("/append_entries", exchange -> {
+            exchange.addResponseCommitListener(
+                    response -> response.getResponseHeaders().put(new HttpString("X-Raft-Frames"), 16));
+            b.handler.handleRequest(exchange);
+        });
+
+        a.send(heartbeat(a, b, 1));
+
+        Await.until("it is reported", () -> a.peer().lastRefusal().contains("runs release 1.1 or earlier"));
+        assertThat(a.received).isEmpty();
     }
 
-    @Test
-    void only_so_many_non_members_get_a_stream() throws Exception {
-        List<Socket> streams = new ArrayList<>();
-        try {
-            // A has one peer, which has no stream: that leaves 65.
-            for (int i = 0; i < 65; i++) {
-                streams.add(stream(NodeId.of("S" + i), 101));
-            }
-            streams.add(stream(NodeId.of("late"), 503));
-            streams.add(stream(b.id(), 101));
-        } finally {
-            for (Socket stream : streams) {
-                stream.close();
-            }
-        }
-    }
-
-    /** Opens a stream to A, and waits until it is served or refused. */
-    private Socket stream(NodeId from, int status) throws IOException {
+    /** Asks A for an upgrade as a node that reads these frames, and returns all that A sends until the connection ends. */
+    private String probe(String path, long frames) throws IOException {
         StringBuilder head = new StringBuilder(
-                "GET /stream/control HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\nUpgrade: raft-lite\r\n");
-        WireHeaders.of(new Envelope(a.cluster, from, a.id(), 1, 0, 0), "")
-                .write((name, value) ->
-                        head.append(name).append(": ").append(value).append("\r\n"));
-        Socket stream = new Socket(InetAddress.getLoopbackAddress(), a.url().getPort());
-        stream.setSoTimeout((int) Await.LIMIT.toMillis());
-        stream.getOutputStream().write(head.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII));
-        StringBuilder response = new StringBuilder();
-        while (response.indexOf("\r\n\r\n") < 0) {
-            response.append((char) stream.getInputStream().readNBytes(1)[0]);
+                "GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: upgrade\r\nUpgrade: raft-lite\r\n");
+        WireHeaders.of(new Envelope(a.cluster, b.id(), a.id(), 1, 0, 0), "")
+                .write((name, value) -> head.append(name + ": " + value + "\r\n"));
+        head.append("X-Raft-Run: 7\r\nX-Raft-Frames: " + frames + "\r\n\r\n");
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), a.url().getPort())) {
+            socket.setSoTimeout((int) Await.LIMIT.toMillis());
+            socket.getOutputStream().write(head.toString().getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
-        assertThat(response).startsWith("HTTP/1.1 " + status);
-        if (status == 101) {
-            stream.getOutputStream().write(new byte[4]);
-            assertThat(stream.getInputStream().readNBytes(4)).isEqualTo(new byte[4]);
-        }
-        return stream;
     }
 }

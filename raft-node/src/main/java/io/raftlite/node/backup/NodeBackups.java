@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import okio.HashingSink;
@@ -315,19 +315,15 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
      * {@linkplain #continueAbove(Backup.Header) continues above} the backup. Blocks.
      *
      * @param first a command of the machine, which precedes the chunks
-     * @param check gets the name and the status of each other member before the first command, and may throw. The status is
+     * @param check gets the status of each other member before the first command, and may throw. The status is
      *     empty if the member does not respond
      * @throws IOException if nothing has changed; its cause is the exception of {@code replace}, if there was one
      */
     public long send(
-            Backup.Header backup,
-            InputStream content,
-            long maxBytes,
-            ByteBuffer first,
-            BiConsumer<String, PeerReport> check)
+            Backup.Header backup, InputStream content, long maxBytes, ByteBuffer first, Consumer<PeerReport> check)
             throws IOException {
         Map<NodeId, PeerReport> others = askOthers();
-        others.forEach((id, report) -> check.accept(node.name(id), report));
+        others.values().forEach(check);
         try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
             new RestoreCapacity(node, restorable, space).require(others, maxBytes, 0);
         }

@@ -49,7 +49,7 @@ final class RestoreCapacity {
      */
     void require(Map<NodeId, PeerReport> others, long backupBytes, long stateBytes) {
         String self = node.name(node.status().self());
-        requireHeap(self, own.limitBytes(), backupBytes, "give it a data directory");
+        requireHeap(self, own.limitBytes(), backupBytes);
         others.forEach((id, report) -> {
             if (report.json().isEmpty()) {
                 logger.warn(
@@ -60,22 +60,16 @@ final class RestoreCapacity {
                         backupBytes);
             }
             long heapBytes = report.number(RestorableMachine.LIMIT, Long.MAX_VALUE);
-            boolean copiesIntoHeap = report.isBefore(1, 2);
-            requireHeap(
-                    node.name(id), heapBytes, backupBytes, copiesIntoHeap ? "upgrade it" : "give it a data directory");
-            if (copiesIntoHeap && heapBytes < stateBytes) {
-                throw refusal("the member " + node.name(id) + " runs release 1.1, which copies the current state of "
-                        + (stateBytes >> 20) + " MiB into its heap; upgrade it");
-            }
+            requireHeap(node.name(id), heapBytes, backupBytes);
         });
         // The trial copies the state of every machine in memory, and deletes the copy before the restore begins.
         requireDisks(others, diskBytes(own, backupBytes, stateBytes), stateBytes);
     }
 
-    private static void requireHeap(String name, long heapBytes, long backupBytes, String remedy) {
+    private static void requireHeap(String name, long heapBytes, long backupBytes) {
         if (heapBytes < backupBytes) {
             throw refusal("the backup is larger than the " + (heapBytes >> 20) + " MiB that the member " + name
-                    + " can restore; " + remedy + ", or give it a larger heap (-Xmx)");
+                    + " can restore; give it a data directory, or give it a larger heap (-Xmx)");
         }
     }
 

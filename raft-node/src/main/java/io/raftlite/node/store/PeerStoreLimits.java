@@ -2,14 +2,11 @@ package io.raftlite.node.store;
 
 import io.raftlite.Configuration;
 import io.raftlite.Status;
-import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,7 +16,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class PeerStoreLimits {
     private final PeerApiClient peers;
-    private final Set<String> old = new TreeSet<>();
     /** The limits, by the address of the member. Immutable. */
     private volatile Map<String, Long> members = Map.of();
     /** Reports from before this time are ignored. */
@@ -32,30 +28,14 @@ final class PeerStoreLimits {
     /** Updates the limits; may wait for the members. {@code heldBytes} is the size of the store at this node. */
     synchronized void ask(Status status, long heldBytes) {
         Map<String, Long> now = new HashMap<>();
-        old.retainAll(PeerApiClient.others(status));
         for (String member : PeerApiClient.others(status)) {
             long last = members.getOrDefault(member, Long.MAX_VALUE);
             Optional<PeerReport> latest = peers.ofProcess(member, StoreMachine.LIMIT_BYTES, sinceNanos);
             now.put(
                     member,
                     latest.map(report -> limitBytes(report, member, heldBytes)).orElse(last));
-            if (latest.isPresent() && isOld(latest.get())) {
-                old.add(member);
-            } else if (latest.isPresent()) {
-                old.remove(member);
-            }
         }
         members = Map.copyOf(now);
-    }
-
-    /** Returns whether a member runs a release without {@code StoreReplacement}, which is 1.1. */
-    static boolean isOld(PeerReport report) {
-        return report.number(PeerReport.COMMAND_VERSION, 1) < CommandKind.REPLACEMENT.level();
-    }
-
-    /** Returns the members for whose last report {@link #isOld} holds. */
-    synchronized Set<String> oldMembers() {
-        return Set.copyOf(old);
     }
 
     private static long limitBytes(PeerReport report, String member, long heldBytes) {

@@ -3,7 +3,6 @@ package io.raftlite.node.store;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.kv.KeyValueMachine;
 import java.nio.ByteBuffer;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -37,7 +36,6 @@ public final class StoreCapacity {
     /** The smallest limit of the voters. Unlike {@code limitBytes}, it is unlimited until they were polled. */
     private volatile long votersBytes = Long.MAX_VALUE;
 
-    private volatile Set<String> oldMembers = Set.of();
     private volatile boolean isFull;
     private volatile boolean isReleased;
     private volatile long refusedNanos = System.nanoTime() - A_MINUTE_NANOS;
@@ -116,15 +114,6 @@ public final class StoreCapacity {
         if (isFull ? bytes <= limitBytes - limitBytes / GAP : bytes > limitBytes) {
             updateIsFull();
         }
-    }
-
-    /** Returns whether the member at an address ran release 1.1 when it last responded. */
-    boolean wasOld(String address) {
-        return oldMembers.contains(address);
-    }
-
-    void oldMembers(Set<String> addresses) {
-        oldMembers = addresses;
     }
 
     /** Sets the smallest limit of the other voters, at a node that votes itself. */

@@ -92,7 +92,6 @@ final class StoreMonitor {
     private void learnLimit() {
         Status status = node.status();
         others.ask(status, capacity.heldBytes());
-        capacity.oldMembers(others.oldMembers());
         long limitBytes = others.limitBytes(status.configuration());
         if (votes()) {
             capacity.limitOfOthers(limitBytes);

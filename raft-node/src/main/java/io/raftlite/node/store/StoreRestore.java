@@ -1,12 +1,10 @@
 package io.raftlite.node.store;
 
-import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.RestoreSubmitter;
 import io.raftlite.node.kv.Load;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
-import io.raftlite.node.members.PeerReport;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
@@ -63,7 +61,8 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
                             StoreReplacement.content(onlyIfEmpty, maxBytes, content),
                             StoreReplacement.HEADER_BYTES + Files.size(file),
                             StoreReplacement.announcement(),
-                            (name, report) -> check(name, report, size, capacity));
+                            report -> require(
+                                    size, capacity, report.number(StoreMachine.LIMIT_BYTES, capacity.limitBytes())));
             return new StoreRestore(Reply.Outcome.OK, size.keys(), index);
         } catch (UncheckedIOException refused) {
             throw refused.getCause();
@@ -87,14 +86,6 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
                 StoreReplacement.writeSnapshot(content, out);
             }
         };
-    }
-
-    private static void check(String name, PeerReport report, StoreReplacement.Size size, StoreCapacity capacity) {
-        if (report.json().isEmpty() ? capacity.wasOld(report.member()) : PeerStoreLimits.isOld(report)) {
-            throw new RaftException.Rejected("the member " + name + " runs release 1.1, which needs memory for the"
-                    + " backup beside the current keys; upgrade it, or delete keys first. Nothing was done");
-        }
-        require(size, capacity, report.number(StoreMachine.LIMIT_BYTES, capacity.limitBytes()));
     }
 
     /** Checks that a backup fits at a member with this limit, and returns the maximum size of the store there. */

@@ -3,10 +3,6 @@ package io.raftlite.node.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
-import io.raftlite.ConfigurationChange;
-import io.raftlite.NodeId;
-import io.raftlite.RaftException;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.kv.Query;
@@ -14,8 +10,6 @@ import io.raftlite.node.kv.Reply;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -87,34 +81,5 @@ class FullStoreRestoreTest {
 
         assertThatThrownBy(() -> old.writeTo(OutputStream.nullOutputStream()))
                 .hasMessageContaining("has replaced the store");
-    }
-
-    @Test
-    void a_member_of_release_1_1_prevents_the_restore_until_it_is_upgraded() throws IOException {
-        AtomicLong level = new AtomicLong(2);
-        HttpServer member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        member.createContext("/api/v1/status", exchange -> {
-            byte[] status = ("{\"commandLevel\":" + level + "}").getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, status.length);
-            exchange.getResponseBody().write(status);
-            exchange.close();
-        });
-        member.start();
-        try {
-            String address = "http://localhost:" + member.getAddress().getPort();
-            node.change(ConfigurationChange.of(new ConfigurationChange.Add(NodeId.of("B"), address, false)))
-                    .join();
-
-            assertThatThrownBy(() -> node.restore(backup))
-                    .isInstanceOf(RaftException.Rejected.class)
-                    .hasMessageContaining("upgrade it, or delete keys first");
-            assertThat(get("new")).isEqualTo(VALUE);
-
-            level.set(3);
-            node.restore(backup);
-            assertThat(get("old")).isEqualTo(VALUE);
-        } finally {
-            member.stop(0);
-        }
     }
 }

@@ -24,10 +24,10 @@ import org.openjdk.jmh.infra.Blackhole;
 public class FrameBenchmark {
     private Message append = message();
     private ByteBuffer frame = ByteBuffer.allocate(0);
-    private final FrameWriter writer = new FrameWriter(false);
+    private final FrameWriter writer = new FrameWriter();
     private final FrameReader reader = new FrameReader(append.envelope());
     private Message read = append;
-    private final LinkReader frames = new LinkReader(false, whole -> read = reader.read(whole));
+    private final LinkReader frames = new LinkReader(whole -> read = reader.read(whole));
 
     private static Message message() {
         Envelope envelope = new Envelope("bench", NodeId.of("A"), NodeId.of("B"), 1, 1, 1);

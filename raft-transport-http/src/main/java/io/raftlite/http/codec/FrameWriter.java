@@ -16,17 +16,11 @@ public final class FrameWriter implements Message.Handler {
     private static final int KEEP_BYTES = 1 << 20;
 
     private final CRC32C crc = new CRC32C();
-    private final int labelBytes;
     private byte[] bytes = new byte[FIRST_BYTES];
     private int size;
 
     /** The channel of the message that is being written. */
     private long channel;
-
-    /** @param hasLabels true for a link; false for a stream of release 1.1, which has only messages and probes */
-    public FrameWriter(boolean hasLabels) {
-        this.labelBytes = hasLabels ? LinkFrame.LABEL_BYTES : 0;
-    }
 
     /** Adds a message on a channel. */
     public void write(long on, Message message) {
@@ -67,11 +61,11 @@ public final class FrameWriter implements Message.Handler {
 
     /** Allocates the whole frame first, so that a lack of memory leaves no part of it behind. */
     private void begin(long label, int length) {
-        int end = Math.addExact(size + labelBytes + FrameKind.LENGTH_BYTES, length);
+        int end = Math.addExact(size + LinkFrame.LABEL_BYTES + FrameKind.LENGTH_BYTES, length);
         if (end > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(end, 2 * bytes.length));
         }
-        size = put(put(size, label, labelBytes), length, FrameKind.LENGTH_BYTES);
+        size = put(put(size, label, LinkFrame.LABEL_BYTES), length, FrameKind.LENGTH_BYTES);
     }
 
     /** Writes a big-endian number, and returns where it ends. */

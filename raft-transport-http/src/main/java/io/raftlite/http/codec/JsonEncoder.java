@@ -108,7 +108,7 @@ public final class JsonEncoder implements Message.Handler {
         id("lastIncluded", snapshot.last());
         unlessZero("timeMillis", snapshot.timeMillis());
         json.addProperty("configurationIndex", snapshot.configurationIndex());
-        // Release 1.1 refuses a log id within this field.
+        // The log id has a field of its own, where release 1.2 expects it.
         json.addProperty(
                 "configuration",
                 JsonEntries.base64(snapshot.configuration().withLogId(0).encode()));

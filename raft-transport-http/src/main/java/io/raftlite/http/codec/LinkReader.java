@@ -13,9 +13,9 @@ public final class LinkReader {
     /** An array that grew beyond this size for a large frame is not reused. */
     private static final int KEEP_BYTES = 256 << 10;
 
+    private static final int HEAD_BYTES = LinkFrame.LABEL_BYTES + FrameKind.LENGTH_BYTES;
+
     private final Sink sink;
-    private final int labelBytes;
-    private final int headBytes;
     private int maxBytes = LinkFrame.MAX_SMALL_BYTES;
 
     private final Frame frame = new Frame();
@@ -23,14 +23,8 @@ public final class LinkReader {
     /** The number of bytes in the array of {@link #frame}: the beginning of an incomplete frame. */
     private int size;
 
-    /**
-     * @param hasLabels true for a link; false for a stream of release 1.1, where each frame is a message on channel 0, or
-     *     a probe if it is empty
-     */
-    public LinkReader(boolean hasLabels, Sink sink) {
+    public LinkReader(Sink sink) {
         this.sink = sink;
-        this.labelBytes = hasLabels ? LinkFrame.LABEL_BYTES : 0;
-        this.headBytes = labelBytes + FrameKind.LENGTH_BYTES;
     }
 
     /** Allows large frames from now on. Until a sender is admitted, it cannot make this node buffer much. */
@@ -48,7 +42,7 @@ public final class LinkReader {
         byte[] bytes = frame.bytes;
         input.get(bytes, size, end - size);
         int at = 0;
-        while (end - at >= headBytes && readHead(bytes, at) <= end) {
+        while (end - at >= HEAD_BYTES && readHead(bytes, at) <= end) {
             sink.take(frame);
             at = frame.end;
         }
@@ -61,15 +55,15 @@ public final class LinkReader {
 
     /** Reads the label and length of a frame, and returns where it ends. */
     private int readHead(byte[] bytes, int at) throws MalformedException {
-        long label = Frame.get(bytes, at, labelBytes);
-        long length = Frame.get(bytes, at + labelBytes, FrameKind.LENGTH_BYTES);
-        frame.kind = labelBytes == 0 && length == 0 ? LinkFrame.PROBE : LinkFrame.of(label);
+        long label = Frame.get(bytes, at, LinkFrame.LABEL_BYTES);
+        long length = Frame.get(bytes, at + LinkFrame.LABEL_BYTES, FrameKind.LENGTH_BYTES);
+        frame.kind = LinkFrame.of(label);
         int limit = Math.min(maxBytes, frame.kind.maxBytes());
         if (length > limit) {
             throw new MalformedException("frame has the length " + length + ", which is not in 0.." + limit);
         }
         frame.number = LinkFrame.channel(label);
-        frame.start = at + headBytes;
+        frame.start = at + HEAD_BYTES;
         frame.end = frame.start + (int) length;
         return frame.end;
     }

@@ -80,7 +80,7 @@ public record WireHeaders(
     /** Stands for a sender that may have any configuration. */
     public static final long ANY_CONFIGURATION = EntryId.MAX;
 
-    /** The frames that this code reads. Release 1.1 says 16; 17 adds the {@linkplain LinkFrame#CALL calls on a link}. */
+    /** The frames that this code reads. Release 1.2 opens links only to a node that says 17; release 1.1 says 16. */
     public static final long FRAMES_READ = 17;
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -97,9 +97,9 @@ public record WireHeaders(
                 envelope, name, PROTOCOL_VERSION, NO_RUN, UNBOUND, Optional.empty(), ANY_CONFIGURATION, 0, 0);
     }
 
-    /** Returns whether the sender accepts links even without groups, and calls on them. Release 1.1 does neither. */
-    public boolean hasLinks() {
-        return frames >= FRAMES_READ;
+    /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
+    public boolean isOfUnsupportedRelease() {
+        return run != NO_RUN && frames < FRAMES_READ;
     }
 
     /** Returns what these headers say about the sender's disk and log. */

@@ -31,7 +31,7 @@ class FrameTest {
     }
 
     private static byte[] encode(List<Message> messages) {
-        FrameWriter writer = new FrameWriter(false);
+        FrameWriter writer = new FrameWriter();
         messages.forEach(message -> writer.write(0, message));
         return Arrays.copyOf(writer.array(), writer.sizeBytes());
     }
@@ -42,10 +42,10 @@ class FrameTest {
         return read;
     }
 
-    /** Returns a reader for a stream. */
+    /** Returns a reader for a link. */
     static LinkReader reader(List<Message> read, AtomicInteger probes) {
         FrameReader messages = new FrameReader(Samples.HELLO);
-        LinkReader reader = new LinkReader(false, frame -> {
+        LinkReader reader = new LinkReader(frame -> {
             if (frame.kind() == LinkFrame.PROBE) {
                 probes.incrementAndGet();
             } else {
@@ -61,7 +61,7 @@ class FrameTest {
             throws MalformedException {
         long seed = System.nanoTime();
         Random random = new Random(seed);
-        FrameWriter writer = new FrameWriter(false);
+        FrameWriter writer = new FrameWriter();
         all().forEach(message -> {
             writer.write(0, message);
             writer.write(LinkFrame.PROBE, 0);
@@ -96,7 +96,7 @@ class FrameTest {
     void sent_bytes_are_dropped_and_the_rest_stays() throws MalformedException {
         Message first = all().get(0);
         Message second = all().get(1);
-        FrameWriter writer = new FrameWriter(false);
+        FrameWriter writer = new FrameWriter();
         writer.write(0, first);
         int size = writer.sizeBytes();
         writer.write(0, second);
@@ -111,7 +111,8 @@ class FrameTest {
         for (Message message : all()) {
             byte[] bytes = encode(List.of(message));
             int step = Math.max(1, bytes.length / 200);
-            for (int at = 0; at < bytes.length; at += step) {
+            // The label belongs to the link, and has no checksum.
+            for (int at = LinkFrame.LABEL_BYTES; at < bytes.length; at += step) {
                 for (int bit = 0; bit < 8; bit++) {
                     byte[] flipped = bytes.clone();
                     flipped[at] ^= (byte) (1 << bit);
@@ -132,9 +133,11 @@ class FrameTest {
 
     @Test
     void lengths_beyond_the_limit_are_refused_before_any_memory_is_reserved() {
-        byte[] huge =
-                ByteBuffer.allocate(8).putInt(LinkFrame.MAX_FRAME_BYTES + 1).array();
-        byte[] negative = ByteBuffer.allocate(8).putInt(-1).array();
+        byte[] huge = ByteBuffer.allocate(16)
+                .putLong(0)
+                .putInt(LinkFrame.MAX_FRAME_BYTES + 1)
+                .array();
+        byte[] negative = ByteBuffer.allocate(16).putLong(0).putInt(-1).array();
 
         assertThatThrownBy(() -> decode(huge)).isInstanceOf(MalformedException.class);
         assertThatThrownBy(() -> decode(negative)).isInstanceOf(MalformedException.class);

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class LinkFrameTest {
     private static final Envelope HELLO = new Envelope("c", NodeId.of("A"), NodeId.of("B"), 1, 2, 3);
 
-    private final FrameWriter out = new FrameWriter(true);
-    private final LinkReader in = new LinkReader(true, frame -> {});
+    private final FrameWriter out = new FrameWriter();
+    private final LinkReader in = new LinkReader(frame -> {});
 
     @Test
     void frames_of_several_channels_come_out_as_they_went_in_however_the_bytes_are_cut() throws MalformedException {
@@ -28,7 +28,7 @@ class LinkFrameTest {
         FrameReader messages = new FrameReader(HELLO);
         List<Object> read = new ArrayList<>();
 
-        LinkReader reader = new LinkReader(true, frame -> {
+        LinkReader reader = new LinkReader(frame -> {
             read.add(frame.number());
             switch (frame.kind()) {
                 case MESSAGE -> read.add(messages.read(frame));

@@ -7,15 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that today's frames equal those of release 1.0, because nodes of both must work together. The file has a
- * frame for each of {@link Samples#ofEachKind}, in hexadecimal digits.
+ * Checks that messages are framed as in every release since 1.0. The file has a frame without its label for each of {@link
+ * Samples#ofEachKind}, in hexadecimal digits.
  */
 class RecordedFramesTest {
     private static final Path RECORDED = Path.of("src/test/resources/recorded/frames-1.txt");
@@ -24,9 +23,9 @@ class RecordedFramesTest {
     void each_message_is_written_as_release_1_0_wrote_it() throws Exception {
         List<String> written = new ArrayList<>();
         for (Message message : Samples.ofEachKind()) {
-            FrameWriter writer = new FrameWriter(false);
+            FrameWriter writer = new FrameWriter();
             writer.write(0, message);
-            written.add(HexFormat.of().formatHex(Arrays.copyOf(writer.array(), writer.sizeBytes())));
+            written.add(HexFormat.of().formatHex(writer.array(), LinkFrame.LABEL_BYTES, writer.sizeBytes()));
         }
 
         assertThat(written).isEqualTo(Files.readAllLines(RECORDED));
@@ -37,7 +36,7 @@ class RecordedFramesTest {
         List<Message> read = new ArrayList<>();
         for (String frame : Files.readAllLines(RECORDED)) {
             FrameTest.reader(read, new AtomicInteger())
-                    .read(ByteBuffer.wrap(HexFormat.of().parseHex(frame)));
+                    .read(ByteBuffer.wrap(HexFormat.of().parseHex("00".repeat(LinkFrame.LABEL_BYTES) + frame)));
         }
 
         assertThat(read).isEqualTo(Samples.ofEachKind());

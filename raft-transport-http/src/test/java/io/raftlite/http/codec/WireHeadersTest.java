@@ -16,15 +16,16 @@ class WireHeadersTest {
     }
 
     @Test
-    void only_a_sender_that_reads_more_frames_than_release_1_1_has_links() throws MalformedException {
+    void a_node_of_release_1_1_is_known_by_its_frames() throws MalformedException {
         Map<String, String> written = new HashMap<>();
         WireHeaders.of(Samples.HELLO, "").write(written::put);
 
         assertThat(written).doesNotContainKey("X-Raft-Frames");
-        written.put("X-Raft-Frames", "16");
-        assertThat(WireHeaders.read(written::get).hasLinks()).isFalse();
+        assertThat(WireHeaders.read(written::get).isOfUnsupportedRelease()).isFalse();
+        written.putAll(Map.of("X-Raft-Run", "7", "X-Raft-Frames", "16"));
+        assertThat(WireHeaders.read(written::get).isOfUnsupportedRelease()).isTrue();
         written.put("X-Raft-Frames", "17");
-        assertThat(WireHeaders.read(written::get).hasLinks()).isTrue();
+        assertThat(WireHeaders.read(written::get).isOfUnsupportedRelease()).isFalse();
     }
 
     private static WireHeaders read(String address) throws MalformedException {
