@@ -2,9 +2,17 @@
 // The modules that use this one are built after it, so the compiler cannot find them.
 @SuppressWarnings("module")
 module io.raftlite.common {
-    requires com.google.gson;
+    requires transitive com.google.gson;
     requires static org.jspecify;
 
+    exports io.raftlite.common to
+            io.raftlite.client,
+            io.raftlite.http,
+            io.raftlite.node;
+    exports io.raftlite.protocol to
+            io.raftlite.client,
+            io.raftlite.http,
+            io.raftlite.node;
     exports io.raftlite.tls to
             io.raftlite.client,
             io.raftlite.http,

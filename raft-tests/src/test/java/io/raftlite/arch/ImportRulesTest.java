@@ -199,6 +199,7 @@ final class ImportRulesTest {
                     "java.util.stream.IntStream",
                     "com.google.gson",
                     "com.google.gson.stream",
+                    COMMON,
                     CORE,
                     CODEC)));
 

@@ -4,10 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import java.io.IOException;
+import io.raftlite.common.BoundedJson;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
@@ -28,10 +25,9 @@ public final class Json {
 
     /** Parses a text with a custom limit on the number of values. */
     public static Optional<JsonObject> object(String text, int maxValues) {
-        try (JsonReader reader = new BoundedJsonReader(text, maxValues)) {
-            Optional<JsonObject> object = object(JsonParser.parseReader(reader));
-            return reader.peek() == JsonToken.END_DOCUMENT ? object : Optional.empty();
-        } catch (JsonParseException | IOException notJson) {
+        try {
+            return Optional.of(BoundedJson.object(text, maxValues));
+        } catch (JsonParseException notJson) {
             return Optional.empty();
         }
     }

@@ -3,7 +3,7 @@ package io.raftlite.node.http;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
-import io.raftlite.http.codec.BoundedJson;
+import io.raftlite.common.BoundedJson;
 import io.raftlite.http.codec.JsonStringSizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;

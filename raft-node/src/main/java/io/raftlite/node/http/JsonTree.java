@@ -1,12 +1,7 @@
 package io.raftlite.node.http;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonSyntaxException;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
-import io.raftlite.http.codec.BoundedJson;
+import io.raftlite.common.BoundedJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,15 +21,7 @@ public final class JsonTree {
      * @throws com.google.gson.JsonParseException if the text is anything else, or beyond a limit
      */
     public static JsonObject object(String text) {
-        try (JsonReader reader = new BoundedJson(text, MAX_VALUES)) {
-            JsonElement tree = JsonParser.parseReader(reader);
-            if (!tree.isJsonObject() || reader.peek() != JsonToken.END_DOCUMENT) {
-                throw new JsonSyntaxException("the text is not one JSON object");
-            }
-            return tree.getAsJsonObject();
-        } catch (IOException malformed) {
-            throw new JsonSyntaxException(malformed);
-        }
+        return BoundedJson.object(text, MAX_VALUES);
     }
 
     /** Reads the body of another node's response. */

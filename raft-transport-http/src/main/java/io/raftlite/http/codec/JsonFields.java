@@ -4,6 +4,7 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
+import io.raftlite.common.BoundedJson;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

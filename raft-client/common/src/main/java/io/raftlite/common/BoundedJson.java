@@ -1,7 +1,12 @@
-package io.raftlite.http.codec;
+package io.raftlite.common;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.MalformedJsonException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,8 +24,8 @@ import java.nio.charset.StandardCharsets;
  * application may bring has none on depth.
  */
 public final class BoundedJson extends JsonReader {
-    /** The maximum depth of nested objects and arrays; messages need three levels. */
-    static final int MAX_DEPTH = 16;
+    /** The maximum depth of nested objects and arrays; messages and responses need five levels. */
+    public static final int MAX_DEPTH = 16;
 
     /** A longer body is decoded as a stream; for a short one, the stream's buffer would cost more than a copy. */
     private static final int MAX_COPIED_BYTES = 64 << 10;
@@ -30,11 +35,6 @@ public final class BoundedJson extends JsonReader {
     private final int maxValues;
     private int values;
     private int depth;
-
-    /** Creates a reader that is as lenient as Gson is by default. */
-    public BoundedJson(String text, int maxValues) {
-        this(new StringReader(text), maxValues);
-    }
 
     private BoundedJson(Reader text, int maxValues) {
         super(text);
@@ -51,8 +51,25 @@ public final class BoundedJson extends JsonReader {
     }
 
     /**
-     * Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the values that it keeps, and
-     * their {@link JsonStringSizes}.
+     * Parses a whole object, as leniently as Gson does by default.
+     *
+     * @throws com.google.gson.JsonParseException if the text is anything else, or beyond a limit
+     */
+    public static JsonObject object(String text, int maxValues) {
+        try (JsonReader reader = new BoundedJson(new StringReader(text), maxValues)) {
+            JsonElement tree = JsonParser.parseReader(reader);
+            if (!tree.isJsonObject() || reader.peek() != JsonToken.END_DOCUMENT) {
+                throw new JsonSyntaxException("the text is not one JSON object");
+            }
+            return tree.getAsJsonObject();
+        } catch (IOException malformed) {
+            throw new JsonSyntaxException(malformed);
+        }
+    }
+
+    /**
+     * Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the number of values that it
+     * keeps, and the size of their strings.
      *
      * @throws CharacterCodingException here or from the reader, if the bytes are not UTF-8
      */

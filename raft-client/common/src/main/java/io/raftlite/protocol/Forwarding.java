@@ -1,0 +1,15 @@
+package io.raftlite.protocol;
+
+/** How a client reaches a member through another node, which forwards the request. */
+public final class Forwarding {
+    /** The prefix of a forwarded request. The member's {@code HOST:PORT} follows it, and then the path at that member. */
+    public static final String PATH = "/api/v1/forward/";
+
+    /** The request header that limits how often a request is forwarded again. */
+    public static final String HOPS_HEADER = "Raft-Forward";
+
+    /** The header that marks a response as the member's, so that a client can distinguish it from a refusal to forward. */
+    public static final String FORWARDED_HEADER = "Raft-Forwarded";
+
+    private Forwarding() {}
+}
