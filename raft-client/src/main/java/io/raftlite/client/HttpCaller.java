@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Durations;
+import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
@@ -57,7 +58,7 @@ final class HttpCaller implements AutoCloseable {
     private static final Duration MAX_PROBE = Duration.ofSeconds(5);
 
     /** Makes a node name the node that serves a stream, instead of forwarding it for as long as it lasts. */
-    private static final String FORWARD = "Raft-Forward";
+    private static final String FORWARD = Forwarding.HOPS_HEADER;
 
     private static final Duration IDLE = Duration.ofMinutes(1);
 

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
@@ -26,11 +27,6 @@ import okhttp3.Response;
  * learned gets no request until it has responded to a probe. The clients of all groups share this object. Thread-safe.
  */
 final class MemberRoutes implements Interceptor {
-
-    private static final String FORWARD = "/api/v1/forward/";
-
-    /** The header by which a node marks the response of the member to which it has forwarded a request. */
-    private static final String FORWARDED = "Raft-Forwarded";
 
     /** How long a request waits for the first probe of an address before it is forwarded. The probe continues. */
     private static final long PROBE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -190,7 +186,7 @@ final class MemberRoutes implements Interceptor {
     /** Asks one endpoint after the other to forward a request. Returns nothing if the member has certainly not executed it. */
     private Optional<Response> forward(Chain chain, Destination to) throws IOException {
         String member = to.node.getRawAuthority().replace("[", "%5B").replace("]", "%5D");
-        String path = FORWARD + member + to.node.getRawPath() + to.pathAndQuery;
+        String path = Forwarding.PATH + member + to.node.getRawPath() + to.pathAndQuery;
         boolean isRead = chain.request().method().equals("GET");
         List<URI> working = given.stream()
                 .filter(endpoint -> !failed.contains(endpoint.getRawAuthority()))
@@ -198,7 +194,7 @@ final class MemberRoutes implements Interceptor {
         for (URI endpoint : working.isEmpty() ? given : working) {
             try {
                 Response response = atGiven(chain, endpoint, caller.redirect(chain.request(), endpoint, path));
-                if (response.header(FORWARDED) != null || isFinal(response, isRead)) {
+                if (response.header(Forwarding.FORWARDED_HEADER) != null || isFinal(response, isRead)) {
                     return Optional.of(response);
                 }
                 response.close();

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.Forwarding;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.util.HeaderMap;
@@ -31,10 +32,9 @@ import org.xnio.IoUtils;
 final class ForwardedRequest {
 
     /** The header that limits further hops; see {@link RequestForwarder}. */
-    static final String HOPS = "Raft-Forward";
+    static final String HOPS = Forwarding.HOPS_HEADER;
 
-    /** Marks a response as that of the target, so that a client can distinguish it from a refusal to forward. */
-    private static final HttpString FORWARDED = new HttpString("Raft-Forwarded");
+    private static final HttpString FORWARDED = new HttpString(Forwarding.FORWARDED_HEADER);
 
     /** Only these headers are copied, so that no client can send those by which members identify themselves. */
     private static final List<String> REQUEST_HEADERS = List.of(

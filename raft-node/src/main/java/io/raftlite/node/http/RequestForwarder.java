@@ -5,6 +5,7 @@ import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
 import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.protocol.Forwarding;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
@@ -52,7 +53,7 @@ public final class RequestForwarder implements AutoCloseable {
 
     private static final Logger logger = LoggerFactory.getLogger(RequestForwarder.class);
 
-    private static final String PREFIX = "/api/v1/forward/";
+    private static final String PREFIX = Forwarding.PATH;
     private static final String NO_HOP = "false";
     private static final String LEADER_HOP = "leader";
 
