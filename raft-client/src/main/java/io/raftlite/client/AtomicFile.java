@@ -1,6 +1,6 @@
 package io.raftlite.client;
 
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;

@@ -1,8 +1,8 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonObject;
-import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

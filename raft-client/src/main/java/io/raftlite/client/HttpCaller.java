@@ -1,6 +1,6 @@
 package io.raftlite.client;
 
-import io.raftlite.client.text.Durations;
+import io.raftlite.common.Durations;
 import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.net.ProtocolException;

@@ -1,7 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Members.Member;
-import io.raftlite.client.text.Durations;
+import io.raftlite.common.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.No;
-import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Durations;
 import io.raftlite.tls.TlsFiles;
 import java.net.URI;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.text.Durations;
+import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.raftlite.client;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin.Progress;
-import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;

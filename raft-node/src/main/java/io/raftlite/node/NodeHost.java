@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.common.Platform;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Links;
@@ -24,7 +25,6 @@ import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.GroupsDirectory;
-import io.raftlite.node.storage.Platform;
 import io.raftlite.node.storage.StorageException;
 import io.raftlite.replica.LogLimit;
 import io.undertow.server.HttpHandler;

@@ -67,6 +67,9 @@ public final class EngineClassLoader extends ClassLoader {
     private static final Map<String, String> SUBSTITUTES =
             substitutes(SimJdk.class, SimFiles.class, SimWiring.class, OfflineRecovery.class);
 
+    /** The packages of the node and of the transport, and those that they share with the client. */
+    private static final Pattern REDIRECTED = Pattern.compile("io\\.raftlite\\.(node|http|common|protocol)\\.");
+
     /** The parts of the simulator that lie in the packages of the node and of the transport. */
     private static final Pattern SIMULATOR =
             Pattern.compile(".*\\.(MemoryVolume|MemoryDisk|MemoryChannel|Simulated\\w+|NodeInternals)(\\$.*)?");
@@ -108,8 +111,7 @@ public final class EngineClassLoader extends ClassLoader {
 
     private Class<?> define(String name) throws ClassNotFoundException {
         byte[] bytes = replaced.containsKey(name) ? replaced.get(name) : read(name);
-        if ((name.startsWith(OURS + "node.") || name.startsWith(OURS + "http."))
-                && !SIMULATOR.matcher(name).matches()) {
+        if (REDIRECTED.matcher(name).lookingAt() && !SIMULATOR.matcher(name).matches()) {
             ClassWriter out = new ClassWriter(0);
             new ClassReader(bytes).accept(new RedirectedClass(out), 0);
             bytes = out.toByteArray();

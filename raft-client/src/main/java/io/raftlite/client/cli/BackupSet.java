@@ -1,7 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.text.DisplayText;
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

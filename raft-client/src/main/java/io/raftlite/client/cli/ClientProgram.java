@@ -2,7 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.text.DisplayText;
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

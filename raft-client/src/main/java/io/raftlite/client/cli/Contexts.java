@@ -1,6 +1,6 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import io.raftlite.tls.SettingsFile;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;
@@ -127,7 +127,7 @@ final class Contexts {
             throw new UsageException(
                     "'" + name + "' is not a name of 1 to 64 letters, digits, '.', '_' or '-'", "choose another name");
         }
-        if (!Platform.fileName(name).equals(name)) {
+        if (Platform.isDevice(name)) {
             throw new UsageException("'" + name + "' is the name of a device on Windows", "choose another name");
         }
         return directory.resolve(name);

@@ -1,7 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.text.DisplayText;
-import io.raftlite.client.text.Durations;
+import io.raftlite.common.Durations;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

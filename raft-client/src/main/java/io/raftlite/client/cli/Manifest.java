@@ -5,7 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Groups;
 import io.raftlite.client.text.Json;
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;

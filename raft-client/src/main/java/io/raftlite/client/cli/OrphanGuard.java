@@ -1,6 +1,6 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.client.text.Platform;
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;

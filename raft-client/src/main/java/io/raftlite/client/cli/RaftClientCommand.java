@@ -1,8 +1,8 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.RaftClient;
-import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Durations;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -209,7 +209,7 @@ final class RaftClientCommand implements Callable<Integer> {
 
     static Duration duration(String text) {
         try {
-            return Durations.parse(text);
+            return Durations.parsePositive(text);
         } catch (IllegalArgumentException wrong) {
             throw new CommandLine.TypeConversionException(wrong.getMessage());
         }

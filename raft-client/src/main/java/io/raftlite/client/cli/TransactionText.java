@@ -9,8 +9,8 @@ import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.Transaction;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
-import io.raftlite.client.text.Durations;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,7 +115,7 @@ final class TransactionText {
         Matcher delete = DELETE.matcher(line);
         Matcher get = GET.matcher(line);
         if (set.matches() && set.group("ttl") != null) {
-            transaction.set(set.group("key"), value(set), Durations.parse(set.group("ttl")));
+            transaction.set(set.group("key"), value(set), Durations.parsePositive(set.group("ttl")));
         } else if (set.matches()) {
             transaction.set(set.group("key"), value(set));
         } else if (delete.matches()) {

@@ -1,6 +1,6 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.node.storage.Platform;
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

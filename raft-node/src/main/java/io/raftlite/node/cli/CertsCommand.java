@@ -1,7 +1,7 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.common.Platform;
 import io.raftlite.node.NodeException;
-import io.raftlite.node.storage.Platform;
 import io.raftlite.node.storage.ShellWord;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,12 +2,12 @@ package io.raftlite.node.cli;
 
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
+import io.raftlite.common.Durations;
+import io.raftlite.common.Platform;
 import io.raftlite.http.Wire;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.TlsConfig;
 import io.raftlite.node.http.Addresses;
-import io.raftlite.node.http.DurationParser;
-import io.raftlite.node.storage.Platform;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.InvalidPathException;
@@ -108,15 +108,15 @@ final class NodeConfigReader {
         node.name(name)
                 .listen(settings.get(Setting.BIND), port)
                 .data(settings.isSet(Setting.DATA) ? path(Setting.DATA) : Path.of("data", Platform.fileName(name)))
-                .heartbeat(DurationParser.parse("--heartbeat", settings.get(Setting.HEARTBEAT)))
-                .electionTimeout(DurationParser.parse("--election-timeout", settings.get(Setting.ELECTION_TIMEOUT)))
+                .heartbeat(Durations.parse("--heartbeat", settings.get(Setting.HEARTBEAT)))
+                .electionTimeout(Durations.parse("--election-timeout", settings.get(Setting.ELECTION_TIMEOUT)))
                 .snapshotBytes(bytes(Setting.SNAPSHOT_BYTES))
                 .snapshotRate(bytes(Setting.SNAPSHOT_RATE))
                 .priority(priority())
                 .wire(wire())
                 .hosts(hosts())
-                .drain(DurationParser.parse("--drain", settings.get(Setting.DRAIN)))
-                .checkData(DurationParser.parse("--check-data", settings.get(Setting.CHECK_DATA)))
+                .drain(Durations.parse("--drain", settings.get(Setting.DRAIN)))
+                .checkData(Durations.parse("--check-data", settings.get(Setting.CHECK_DATA)))
                 .firstIndex(firstIndex());
         if (settings.isSet(Setting.RESTORE)) {
             node.restore(path(Setting.RESTORE));
@@ -130,7 +130,7 @@ final class NodeConfigReader {
     }
 
     private void backups(NodeConfig.Builder node) {
-        Duration every = DurationParser.parse(Setting.BACKUP_EVERY.flag(), settings.get(Setting.BACKUP_EVERY));
+        Duration every = Durations.parse(Setting.BACKUP_EVERY.flag(), settings.get(Setting.BACKUP_EVERY));
         String keep = settings.get(Setting.BACKUP_KEEP);
         if (every.toMinutes() < 1) {
             throw new IllegalArgumentException("--backup-every must be 1m or more");

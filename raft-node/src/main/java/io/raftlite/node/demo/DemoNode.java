@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A node of the demo: its relay, and its process if it runs. */
 final class DemoNode {
     static final String RUNNING = "running";
-    static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
-
     /** JVM options for a quick start; three nodes together get about the heap of one process. */
     private static final List<String> JAVA = List.of(
             "-XX:TieredStopAtLevel=1",

@@ -1,5 +1,6 @@
 package io.raftlite.node.demo;
 
+import io.raftlite.common.Platform;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +23,7 @@ final class ProcessPause implements Closeable {
 
     /** @throws IOException if there is no shell, or no such process */
     static ProcessPause of(long pid) throws IOException {
-        if (DemoNode.IS_WINDOWS) {
+        if (Platform.IS_WINDOWS) {
             // A shell of Git or Cygwin has other process ids, and would stop the wrong process.
             throw new IllegalArgumentException("Windows has no signal to pause a process; kill or partition the node");
         }

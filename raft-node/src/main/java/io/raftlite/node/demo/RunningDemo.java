@@ -1,6 +1,7 @@
 package io.raftlite.node.demo;
 
 import com.google.gson.JsonObject;
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -110,7 +111,7 @@ public final class RunningDemo implements AutoCloseable {
         String first = demo.founders().get(0).url();
         // The two shells of Windows quote JSON in different ways.
         out.println(
-                DemoNode.IS_WINDOWS
+                Platform.IS_WINDOWS
                         ? "    curl.exe " + first + "/api/v1/kv/x"
                         : "    curl -d '{\"command\":\"SET y=200\"}' " + first + "/submit");
         if (hasPage) {

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.common.Durations;
 import java.util.Locale;
 
 /** The parameters of the API, with their types. Each {@link Route} declares those that it takes. */
@@ -83,7 +84,7 @@ public enum Parameter {
      */
     String read(String value) {
         if (type == Type.DURATION) {
-            DurationParser.parse(word, value);
+            Durations.parse(word, value);
         } else if (type == Type.NUMBER && !value.matches("\\d{1,16}")) {
             throw wrong(value, "a whole number of at most 16 digits");
         }

@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.common.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.common.Platform;
 import java.util.regex.Pattern;
 
 /** Quotes an argument of a command that people copy into a shell. */

@@ -1,9 +1,9 @@
 package io.raftlite.node.store;
 
+import io.raftlite.common.Durations;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.DurationParser;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
@@ -175,7 +175,7 @@ final class LeaseHandlers {
 
     private static ByteBuffer unusedQuery(ApiRequest request) {
         Duration idle =
-                DurationParser.parse("idle", request.parameter(Parameter.IDLE).orElse("1h"));
+                Durations.parse("idle", request.parameter(Parameter.IDLE).orElse("1h"));
         return Query.unusedLeases(idle.toMillis());
     }
 

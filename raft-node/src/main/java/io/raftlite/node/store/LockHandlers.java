@@ -2,11 +2,11 @@ package io.raftlite.node.store;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.raftlite.common.Durations;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.DurationParser;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
@@ -116,7 +116,7 @@ final class LockHandlers {
 
     private static long deadline(ApiRequest request) {
         Duration wait = request.parameter(Parameter.WAIT)
-                .map(text -> DurationParser.parse("wait", text))
+                .map(text -> Durations.parse("wait", text))
                 .orElse(Duration.ZERO);
         return System.nanoTime() + (wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT).toNanos();
     }

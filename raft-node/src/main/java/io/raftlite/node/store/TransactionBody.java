@@ -1,6 +1,6 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.http.DurationParser;
+import io.raftlite.common.Durations;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.StoreTransaction;
@@ -96,7 +96,7 @@ final class TransactionBody {
 
     /** @throws IllegalArgumentException if the TTL is invalid; so is 0, which would mean that the key never expires */
     static long timeToLive(String text) {
-        return LeaseCommand.requireTimeToLive(DurationParser.parse("ttl", text).toMillis());
+        return LeaseCommand.requireTimeToLive(Durations.parse("ttl", text).toMillis());
     }
 
     /**

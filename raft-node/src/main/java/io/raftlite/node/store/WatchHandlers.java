@@ -3,12 +3,12 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
+import io.raftlite.common.Durations;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.DurationParser;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
@@ -102,7 +102,7 @@ final class WatchHandlers {
         if (from < history.oldest()) {
             return completedFuture(forgotten(from));
         }
-        Optional<Duration> wait = request.parameter(Parameter.WAIT).map(text -> DurationParser.parse("wait", text));
+        Optional<Duration> wait = request.parameter(Parameter.WAIT).map(text -> Durations.parse("wait", text));
         if (wait.isEmpty()) {
             return completedFuture(ServerSentEventStream.response(client -> watches.add(client, scope, from)));
         }

@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.common.Platform;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

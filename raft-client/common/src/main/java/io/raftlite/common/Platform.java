@@ -1,4 +1,4 @@
-package io.raftlite.node.storage;
+package io.raftlite.common;
 
 import java.util.regex.Pattern;
 
@@ -11,7 +11,9 @@ public final class Platform {
     private static final Pattern DEVICE = Pattern.compile("(?i)(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?");
 
     private static final Pattern FORBIDDEN = Pattern.compile("[<>:\"|?*\\p{Cntrl}]|[. ]$");
-    private static final String ESCAPE = "~";
+
+    /** The prefix for a file name that Windows reserves for a device. */
+    public static final String ESCAPE = "~";
 
     private Platform() {}
 
@@ -23,13 +25,19 @@ public final class Platform {
         return IS_WINDOWS ? onWindows(name) : name;
     }
 
-    static String onWindows(String name) {
+    /** Returns whether this system takes a file name for a device. */
+    public static boolean isDevice(String name) {
+        return IS_WINDOWS && DEVICE.matcher(name).matches();
+    }
+
+    /** Returns what {@link #fileName} returns on Windows. */
+    public static String onWindows(String name) {
         String allowed = FORBIDDEN.matcher(name).replaceAll("_");
         return DEVICE.matcher(allowed).matches() ? ESCAPE + allowed : allowed;
     }
 
     /** Returns the group that has a directory of this name. */
-    static String groupOf(String fileName) {
+    public static String groupOf(String fileName) {
         return IS_WINDOWS && fileName.startsWith(ESCAPE) ? fileName.substring(ESCAPE.length()) : fileName;
     }
 }
