@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.AtomicFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -55,7 +56,7 @@ final class BackupClient {
         // Each node that is tried starts from the beginning.
         AtomicFile.write(
                 file,
-                channel -> download((source, totalBytes) ->
+                (channel, temporary) -> download((source, totalBytes) ->
                         copy(source, totalBytes, Channels.newOutputStream(channel.truncate(0)))),
                 options);
         return new Backup(bytes, sha256);

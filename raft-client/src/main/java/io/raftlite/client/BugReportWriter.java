@@ -7,6 +7,7 @@ import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.AtomicFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -81,7 +82,7 @@ final class BugReportWriter {
         }
         files.put(SUMMARY, summary());
         ArchiveFormat kind = ArchiveFormat.of(file.toString());
-        AtomicFile.write(file, channel -> kind.write(files, now, Channels.newOutputStream(channel)), options);
+        AtomicFile.write(file, (channel, temporary) -> kind.write(files, now, Channels.newOutputStream(channel)), options);
         return new BugReport(Files.size(file), List.copyOf(files.keySet()), missing);
     }
 

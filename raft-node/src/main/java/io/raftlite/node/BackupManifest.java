@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.common.AtomicFile;
 import io.raftlite.Status;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
@@ -7,13 +8,9 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.Standbys;
 import io.raftlite.node.http.JsonBuilder;
-import io.raftlite.node.storage.DataDirectory;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -75,15 +72,7 @@ final class BackupManifest {
         }
         try {
             Path part = Files.createDirectories(directory).resolve(file.getFileName() + ".part");
-            Files.write(
-                    part,
-                    (json(view) + "\n").getBytes(StandardCharsets.UTF_8),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.SYNC);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            DataDirectory.sync(directory);
+            AtomicFile.replace(file, part, json(view) + "\n");
             written = Optional.of(view);
         } catch (IOException failure) {
             logger.warn("{} [SNAPSHOT] cannot write the list of groups {}: {}", node, file, failure.toString());

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.common.AtomicFile;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -147,7 +147,6 @@ record Manifest(Path file, String node, BackupOrigin origin, SortedMap<String, G
                         list.addProperty("origin", "- log=" + first.catalogLogId() + " index=" + first.catalogIndex()));
         list.add("groups", all);
         Path part = Files.createTempFile(Files.createDirectories(directory), NAME + ".", ".part");
-        Files.writeString(part, list + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(part, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.replace(directory.resolve(NAME), part, list + "\n");
     }
 }

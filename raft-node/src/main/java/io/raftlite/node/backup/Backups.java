@@ -1,8 +1,8 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.common.AtomicFile;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
-import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.replica.Snapshot;
@@ -11,13 +11,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,26 +54,20 @@ public final class Backups {
 
     /** Writes the current state to a new file, completely or not at all, and returns the last index in it. */
     public long write(Path file) throws IOException {
-        Path target = file.toAbsolutePath();
-        Path directory = Objects.requireNonNullElse(target.getParent(), target);
-        requireNew(target);
-        Path part = Files.createTempFile(directory, target.getFileName() + ".", ".part");
+        AtomicLong index = new AtomicLong();
         try {
-            AtomicLong index = new AtomicLong();
-            try (DiskReservation space = node.reserve(part);
-                    FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
-                space.write(reserved -> index.set(writeTo(reserved)), out);
-                out.flush();
-                channel.force(true);
-            }
-            requireNew(target);
-            Files.move(part, target);
-            DataDirectory.sync(directory);
-            return index.get();
-        } finally {
-            Files.deleteIfExists(part);
+            AtomicFile.write(file, (channel, part) -> {
+                try (DiskReservation space = node.reserve(part)) {
+                    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+                    space.write(reserved -> index.set(writeTo(reserved)), out);
+                    out.flush();
+                }
+            });
+        } catch (FileAlreadyExistsException exists) {
+            throw new FileAlreadyExistsException(
+                    file.toAbsolutePath().toString(), null, "the file exists; name a new file for the backup");
         }
+        return index.get();
     }
 
     /** Captures the current state, writes and releases it, and returns the last index in it. */
@@ -95,13 +84,6 @@ public final class Backups {
         } catch (InterruptedIOException interrupted) {
             var unused = capture.thenApply(state).thenAccept(Snapshot::release);
             throw interrupted;
-        }
-    }
-
-    private static void requireNew(Path target) throws FileAlreadyExistsException {
-        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-            throw new FileAlreadyExistsException(
-                    target.toString(), null, "the file exists; name a new file for the backup");
         }
     }
 

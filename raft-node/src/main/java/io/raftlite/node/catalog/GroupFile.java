@@ -1,13 +1,11 @@
 package io.raftlite.node.catalog;
 
+import io.raftlite.common.AtomicFile;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.OwnerOnlyFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,11 +47,7 @@ public record GroupFile(String id, String kind, long firstIndex) {
     /** Creates the directory, with this file. */
     public void write(Path directory) throws IOException {
         OwnerOnlyFiles.createDirectory(directory);
-        Path temporary = DataDirectory.createUpload(directory);
-        byte[] text =
-                ("id=" + id + "\nkind=" + kind + "\nfirst-index=" + firstIndex + "\n").getBytes(StandardCharsets.UTF_8);
-        Files.write(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        Files.move(temporary, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-        DataDirectory.sync(directory);
+        String text = "id=" + id + "\nkind=" + kind + "\nfirst-index=" + firstIndex + "\n";
+        AtomicFile.replace(directory.resolve(NAME), DataDirectory.createUpload(directory), text);
     }
 }

@@ -1,6 +1,7 @@
-package io.raftlite.client;
+package io.raftlite.common;
 
-import io.raftlite.common.Platform;
+import java.nio.charset.StandardCharsets;
+import java.nio.channels.Channels;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.CopyOption;
@@ -15,10 +16,11 @@ import java.util.List;
 import java.util.Objects;
 
 /** Writes a file that appears only when it is complete and on disk. */
-final class AtomicFile {
+public final class AtomicFile {
     /** Writes the content of a file. */
-    interface ContentWriter {
-        void write(FileChannel empty) throws IOException;
+    public interface ContentWriter {
+        /** Writes to an empty channel, whose file has the name {@code temporary} until it is complete. */
+        void write(FileChannel empty, Path temporary) throws IOException;
     }
 
     private AtomicFile() {}
@@ -28,7 +30,7 @@ final class AtomicFile {
      *
      * @throws FileAlreadyExistsException if it exists and must not be replaced
      */
-    static void write(Path file, ContentWriter writer, CopyOption... options) throws IOException {
+    public static void write(Path file, ContentWriter writer, CopyOption... options) throws IOException {
         boolean replaces = List.of(options).contains(StandardCopyOption.REPLACE_EXISTING);
         Path target = file.toAbsolutePath();
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
@@ -40,10 +42,25 @@ final class AtomicFile {
             }
         }
         Path directory = Objects.requireNonNull(target.getParent());
-        Path temporary = Files.createTempFile(directory, target.getFileName() + ".", ".part");
+        writeAndRename(Files.createTempFile(directory, target.getFileName() + ".", ".part"), target, writer, replaces);
+    }
+
+    /** Creates or replaces a file with a text, by way of a temporary file in the same directory, which need not exist. */
+    public static void replace(Path file, Path temporary, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        ContentWriter writer = (empty, unused) -> Channels.newOutputStream(empty).write(bytes);
+        writeAndRename(temporary, file.toAbsolutePath(), writer, true);
+    }
+
+    private static void writeAndRename(Path temporary, Path target, ContentWriter writer, boolean replaces)
+            throws IOException {
         try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                writer.write(channel);
+            try (FileChannel channel = FileChannel.open(
+                    temporary,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE)) {
+                writer.write(channel, temporary);
                 channel.force(true);
             }
             if (replaces) {
@@ -56,6 +73,7 @@ final class AtomicFile {
         }
         // Java cannot open a directory on Windows.
         if (!Platform.IS_WINDOWS) {
+            Path directory = Objects.requireNonNull(target.getParent());
             try (FileChannel entry = FileChannel.open(directory, StandardOpenOption.READ)) {
                 entry.force(true);
             }
