@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.StateMachine;
@@ -80,7 +81,7 @@ class ContinueAfterRestoreTest {
 
         assertThat(next.result().getLong(0)).isEqualTo(102);
         assertThat(next.index()).isGreaterThan(OLD_INDEX);
-        assertThat(Backup.header(directory.resolve("new")).logTimeMillis()).isGreaterThanOrEqualTo(OLD_MILLIS);
+        assertThat(BackupFormat.header(directory.resolve("new")).logTimeMillis()).isGreaterThanOrEqualTo(OLD_MILLIS);
     }
 
     @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.BankNode.Request;
-import io.raftlite.node.backup.Backup;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.typed.Codec;
 import java.io.IOException;
 import java.net.URI;
@@ -218,7 +218,7 @@ class EmergenciesTest {
                                 .toList()) {
                             saved.merge(
                                     file.getParent().getFileName().toString(),
-                                    Backup.header(file).index(),
+                                    BackupFormat.header(file).index(),
                                     Math::max);
                         }
                     }

@@ -15,6 +15,7 @@ import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import io.raftlite.typed.TypedMachine;
@@ -165,8 +166,8 @@ class NodeBackupTest {
         long index = node.backup(own);
         String address = members.get("A").toString();
         send(HttpRequest.newBuilder(URI.create(address + "/api/v1/backup")), BodyHandlers.ofFile(clients));
-        try (InputStream first = Backup.content(own);
-                InputStream second = Backup.content(clients)) {
+        try (InputStream first = BackupFormat.content(own);
+                InputStream second = BackupFormat.content(clients)) {
             assertThat(first.readAllBytes()).isEqualTo(second.readAllBytes());
         }
         assertThat(Backup.verify(clients).logId())

@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Platform;
+import io.raftlite.protocol.BackupOrigin;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.protocol.BackupOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

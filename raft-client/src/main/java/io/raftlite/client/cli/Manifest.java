@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.Groups;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Platform;
+import io.raftlite.protocol.BackupOrigin;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;

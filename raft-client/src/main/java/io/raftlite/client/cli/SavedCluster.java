@@ -1,6 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.cli.BackupSet.Item;
+import io.raftlite.protocol.BackupOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

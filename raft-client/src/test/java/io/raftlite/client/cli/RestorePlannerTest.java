@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.cli.BackupSet.Item;
+import io.raftlite.protocol.BackupOrigin;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package io.raftlite.node.backup;
 
 import io.raftlite.common.Platform;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +90,7 @@ final class BackupDirectory {
         try {
             Instant time =
                     TIME.parse(name.substring(prefix.length(), name.length() - EXTENSION.length()), Instant::from);
-            Backup.Header header = Backup.header(file);
+            BackupHeader header = BackupFormat.header(file);
             return Optional.of(new Item(file, time, header.logId(), header.index()));
         } catch (DateTimeParseException | IOException other) {
             return Optional.empty();

@@ -4,6 +4,7 @@ import io.raftlite.Status;
 import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.BackupDirectory.Item;
+import io.raftlite.protocol.BackupHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -173,7 +174,7 @@ public final class BackupSchedule {
         try {
             Path file = files.next(now);
             long index = writer.write(file);
-            Backup.Header header = check(file);
+            BackupHeader header = check(file);
             last = now;
             age = Duration.ZERO;
             agedNanos = beginNanos;
@@ -192,7 +193,7 @@ public final class BackupSchedule {
     }
 
     /** Reads the backup again, and deletes it if it is damaged. */
-    private static Backup.Header check(Path file) throws IOException {
+    private static BackupHeader check(Path file) throws IOException {
         try {
             return Backup.verify(file);
         } catch (IOException damaged) {

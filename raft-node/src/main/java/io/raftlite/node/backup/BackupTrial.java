@@ -4,6 +4,7 @@ import io.raftlite.RaftException;
 import io.raftlite.node.state.ApplierWait;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.DatabaseStore.Replacement;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -62,7 +63,7 @@ public final class BackupTrial {
     void run(Path file) throws IOException {
         Optional<Throwable> refusal = decode(file);
         if (refusal.isEmpty()) {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 refusal = database.isPresent()
                         ? open(database.get(), content)
                         : onApplier(() -> restorable.tryOut(content), () -> {});
@@ -90,7 +91,7 @@ public final class BackupTrial {
     private Optional<Throwable> decode(Path file) throws IOException {
         StateMachine reader = database.<StateMachine>map(NodeDatabase::machine).orElse(application);
         if (reader instanceof TypedMachine<?, ?, ?> typed && !Backup.hasFiles(file)) {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 typed.decodeOnTrial(content);
             } catch (IOException | OutOfMemoryError | StackOverflowError unreadable) {
                 return Optional.of(unreadable);

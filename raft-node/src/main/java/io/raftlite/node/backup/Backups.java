@@ -5,6 +5,7 @@ import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Snapshot;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public final class Backups {
 
     /** Replaces the whole state of the cluster with that of a file, and returns the index of the change. */
     public long restore(Path file) throws IOException {
-        Backup.Header header = Backup.verify(file);
+        BackupHeader header = Backup.verify(file);
         if (!header.clusterName().equals(node.clusterName())) {
             throw new IOException(header.describeOrigin(node.clusterName(), ""));
         }

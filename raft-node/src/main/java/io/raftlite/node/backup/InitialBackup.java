@@ -3,6 +3,8 @@ package io.raftlite.node.backup;
 import io.raftlite.EntryId;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.ClusterId;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -22,7 +24,7 @@ import java.util.Optional;
  * @param fingerprint differs between two backups. Raft takes two snapshots with one index and term for equal, so the id of the
  *     cluster must depend on it
  */
-public record InitialBackup(Path file, Backup.Header header, String fingerprint) {
+public record InitialBackup(Path file, BackupHeader header, String fingerprint) {
 
     private static final long COPY_MARGIN_MILLIS = 60_000;
 
@@ -35,7 +37,7 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
         if (!Files.isRegularFile(file)) {
             throw new IOException("there is no such file");
         }
-        Backup.Header header = Backup.verify(file);
+        BackupHeader header = Backup.verify(file);
         if (header.index() < 0 || header.index() > EntryId.MAX / 2) {
             throw new IOException("no log can begin above its index " + header.index());
         }
@@ -67,7 +69,7 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
     public Snapshot load(StateMachine machine, Optional<NodeDatabase> database, long incarnation, long index)
             throws IOException {
         if (database.isPresent()) {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 return database.get().begin(incarnation, index, content);
             }
         }
@@ -79,7 +81,7 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
         }
         tryOut(machine, index);
         return Replica.initial(new FixedState(out -> {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 MarkEscapingStream escaped = new MarkEscapingStream(out);
                 content.transferTo(escaped);
                 escaped.endBlock();
@@ -90,7 +92,7 @@ public record InitialBackup(Path file, Backup.Header header, String fingerprint)
     /** Empties the machine afterwards: the replica reads the state again, and the heap may not hold it twice. */
     private void tryOut(StateMachine machine, long index) throws IOException {
         Optional<byte[]> empty = initialState(machine);
-        try (InputStream content = Backup.content(file)) {
+        try (InputStream content = BackupFormat.content(file)) {
             machine.restore(index, content);
         }
         if (empty.isPresent()) {

@@ -1,6 +1,6 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.node.storage.BlockOutput;
+import io.raftlite.common.BlockOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -14,6 +14,8 @@ import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Snapshot;
@@ -70,7 +72,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     /**
      * @param applicationCalls the calls of the application, which wait longer for a leader than those of clients
-     * @param catalogFields returns the fields {@code group} and {@code catalog} of a {@link Backup}, as far as they apply
+     * @param catalogFields returns the fields {@code group} and {@code catalog} of a {@link BackupFormat backup}, as far as they apply
      */
     public NodeBackups(
             ServedNode node,
@@ -233,10 +235,10 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
             trial.run(file);
         }
-        long exactBytes = Backup.contentBytes(file);
-        Backup.Header header = Backup.header(file);
+        long exactBytes = BackupFormat.contentBytes(file);
+        BackupHeader header = BackupFormat.header(file);
         continueAbove(header, header.resumeTimeMillis(Instant.now()), () -> others);
-        try (InputStream content = Backup.content(file)) {
+        try (InputStream content = BackupFormat.content(file)) {
             return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
         }
     }
@@ -261,11 +263,11 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
      * Makes the log continue above the indexes of a backup from another log; its time stays. Call it after all checks, and before
      * the first command of the restore. Blocks.
      */
-    public void continueAbove(Backup.Header backup) throws IOException {
+    public void continueAbove(BackupHeader backup) throws IOException {
         continueAbove(backup, 0, this::askOthers);
     }
 
-    private void continueAbove(Backup.Header backup, long timeMillis, Supplier<Map<NodeId, PeerReport>> others)
+    private void continueAbove(BackupHeader backup, long timeMillis, Supplier<Map<NodeId, PeerReport>> others)
             throws IOException {
         Status status = node.status();
         if (backup.logId() != 0 && backup.logId() == status.logId()) {
@@ -312,7 +314,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     /**
      * Sends content to {@link SelfRestoringMachine#replace} of every member, and returns the index of that call. The log
-     * {@linkplain #continueAbove(Backup.Header) continues above} the backup. Blocks.
+     * {@linkplain #continueAbove(BackupHeader) continues above} the backup. Blocks.
      *
      * @param first a command of the machine, which precedes the chunks
      * @param check gets the status of each other member before the first command, and may throw. The status is
@@ -320,7 +322,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
      * @throws IOException if nothing has changed; its cause is the exception of {@code replace}, if there was one
      */
     public long send(
-            Backup.Header backup, InputStream content, long maxBytes, ByteBuffer first, Consumer<PeerReport> check)
+            BackupHeader backup, InputStream content, long maxBytes, ByteBuffer first, Consumer<PeerReport> check)
             throws IOException {
         Map<NodeId, PeerReport> others = askOthers();
         others.values().forEach(check);

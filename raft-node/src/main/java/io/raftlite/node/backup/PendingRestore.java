@@ -1,6 +1,6 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.node.storage.BlockInput;
+import io.raftlite.common.BlockInput;
 import io.raftlite.replica.Snapshot;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

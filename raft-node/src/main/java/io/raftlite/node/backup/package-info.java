@@ -2,7 +2,7 @@
  * Backups: the file, their schedule, and the commands that restore one into any state machine.
  *
  * <pre>
- *   {@link Backup}              the file format
+ *   {@link Backup}              a state to write; {@link io.raftlite.protocol.BackupFormat} has the file format
  *   {@link Backups}             writes and restores a file; {@link NodeBackups} connects that with a running node
  *   {@link BackupSchedule}      periodic backups into a {@link BackupDirectory}
  *   {@link BackupTrial}         lets this member's machine read a backup before it enters the log

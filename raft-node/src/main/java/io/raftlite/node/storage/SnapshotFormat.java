@@ -2,6 +2,8 @@ package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.common.BlockInput;
+import io.raftlite.common.BlockOutput;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

@@ -21,6 +21,7 @@ import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class RestoreHandlers {
 
     private ApiResponse from(Path file, boolean force) {
         try {
-            Backup.Header header = Backup.verify(file);
+            BackupHeader header = Backup.verify(file);
             NodeReport own = node.report();
             String whose = header.describeOrigin(own.clusterName(), own.cluster());
             if (!force && !header.clusterName().equals(own.clusterName())) {

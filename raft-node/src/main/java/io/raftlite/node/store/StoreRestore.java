@@ -1,10 +1,11 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.RestoreSubmitter;
 import io.raftlite.node.kv.Load;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
@@ -42,13 +43,13 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
             throws IOException {
         machine.backups().requireCompatible(file);
         StoreReplacement.Size size;
-        try (InputStream content = Backup.content(file)) {
+        try (InputStream content = BackupFormat.content(file)) {
             size = StoreReplacement.measure(content);
         }
         StoreCapacity capacity = machine.capacity();
         // The log time stays: a backup has no TTLs, and the keys that have one would expire early.
-        Backup.Header header = Backup.header(file);
-        try (InputStream content = Backup.content(file)) {
+        BackupHeader header = BackupFormat.header(file);
+        try (InputStream content = BackupFormat.content(file)) {
             if (size.bytes() <= capacity.limitBytes() - capacity.heldBytes() && !capacity.isFull()) {
                 machine.backups().requireSpaceForCommands(Files.size(file));
                 machine.backups().continueAbove(header);
@@ -76,13 +77,13 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
 
     /** Returns the first state of a store that starts from a verified file. */
     static Snapshot initialState(Path file, StoreCapacity capacity) throws IOException {
-        try (InputStream content = Backup.content(file)) {
+        try (InputStream content = BackupFormat.content(file)) {
             require(StoreReplacement.measure(content), capacity, capacity.ownLimitBytes());
         } catch (UncheckedIOException refused) {
             throw refused.getCause();
         }
         return out -> {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 StoreReplacement.writeSnapshot(content, out);
             }
         };

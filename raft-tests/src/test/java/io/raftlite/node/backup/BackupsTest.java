@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -71,7 +72,7 @@ class BackupsTest {
 
         @Override
         public long restore(Path file) throws IOException {
-            try (InputStream content = Backup.content(file)) {
+            try (InputStream content = BackupFormat.content(file)) {
                 return new RestoreSender(this, machine::completion).restore(content, Files.size(file), List.of());
             }
         }

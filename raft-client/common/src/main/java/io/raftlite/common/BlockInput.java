@@ -1,4 +1,4 @@
-package io.raftlite.node.storage;
+package io.raftlite.common;
 
 import java.io.IOException;
 import java.io.InputStream;

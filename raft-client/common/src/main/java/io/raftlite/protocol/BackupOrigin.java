@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.protocol;
 
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -16,23 +16,25 @@ import java.util.stream.Stream;
  * @param index the last index in the content; since release 1.1
  * @param time by the clock of the node; since release 1.2
  * @param group the id of a group that was created at run time; since release 1.3, like all that follow
+ * @param logTimeMillis the log time at {@code index}
  * @param catalogLogId the log of the node's catalog
  * @param catalogIndex how far the node had applied the catalog
  * @param incarnations of the members' disks, which no other log has, and which a recovery keeps
  * @param isEmpty whether the log has had no command
  */
-record BackupOrigin(
+public record BackupOrigin(
         String cluster,
         long logId,
         Optional<Long> index,
         Optional<Instant> time,
         String group,
+        long logTimeMillis,
         long catalogLogId,
         long catalogIndex,
         long recoveries,
         List<String> incarnations,
         boolean isEmpty) {
-    static BackupOrigin parse(String text) {
+    public static BackupOrigin parse(String text) {
         List<String> words = Arrays.asList(text.split(" ", -1));
         String[] catalog = field(words, "catalog").split("@", -1);
         return new BackupOrigin(
@@ -41,6 +43,7 @@ record BackupOrigin(
                 number(field(words, "index")),
                 time(field(words, "time")),
                 field(words, "group"),
+                number(field(words, "logTime")).orElse(0L),
                 number(catalog[0]).orElse(0L),
                 number(catalog[catalog.length - 1]).orElse(0L),
                 number(field(words, "recoveries")).orElse(0L),
