@@ -1,8 +1,8 @@
 package io.raftlite.node;
 
 import io.raftlite.Status;
-import io.raftlite.node.calls.SerialTask;
 import io.raftlite.node.metrics.LeaderTaskFailures;
+import io.raftlite.node.threads.SerialTask;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.Member;
 import io.raftlite.Status;
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.api.MembershipView;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.http.Addresses;

@@ -1,6 +1,6 @@
 package io.raftlite.node;
 
-import io.raftlite.node.calls.SerialTask;
+import io.raftlite.node.threads.SerialTask;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

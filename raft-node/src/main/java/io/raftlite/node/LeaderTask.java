@@ -1,7 +1,7 @@
 package io.raftlite.node;
 
-import io.raftlite.node.calls.SerialTask;
 import io.raftlite.node.metrics.LeaderTaskFailures;
+import io.raftlite.node.threads.SerialTask;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -272,7 +272,7 @@ public record NodeConfig(
 
         /**
          * Sets the executor for callbacks of futures. By default, threads of the node run them, of which up to {@value
-         * io.raftlite.node.calls.SharedThreads#MAX_THREADS} may block. {@code Runnable::run} is faster, for callbacks that never
+         * io.raftlite.node.threads.SharedThreads#MAX_THREADS} may block. {@code Runnable::run} is faster, for callbacks that never
          * block.
          */
         public Builder callbackExecutor(Executor executor) {

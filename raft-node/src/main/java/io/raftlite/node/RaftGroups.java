@@ -4,12 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.api.StoreFactory;
-import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
+import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftlite.node;
 
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.calls.FutureCompleter;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.engine.GroupLifecycle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

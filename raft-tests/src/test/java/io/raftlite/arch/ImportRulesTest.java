@@ -48,6 +48,7 @@ final class ImportRulesTest {
     private static final String CODEC = "io.raftlite.http.codec";
     private static final String NODE = "io.raftlite.node";
     private static final String CALLS = "io.raftlite.node.calls";
+    private static final String THREADS = "io.raftlite.node.threads";
     private static final String SERVER = "io.raftlite.node.http";
     private static final String ACCESS = "io.raftlite.node.access";
     private static final String BACKUP = "io.raftlite.node.backup";
@@ -208,7 +209,7 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(DISK)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(DISK, MEMORY, CALLS, CORE, REPLICA));
+            .onlyDependOnClassesThat(areNotOursExcept(DISK, MEMORY, THREADS, CORE, REPLICA));
 
     @ArchTest
     static final ArchRule the_plan_for_memory_needs_no_node = classes()
@@ -222,7 +223,7 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(STATE)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(STATE, DISK, CALLS, CORE, REPLICA));
+            .onlyDependOnClassesThat(areNotOursExcept(STATE, DISK, THREADS, CORE, REPLICA));
 
     @ArchTest
     static final ArchRule the_catalog_sees_a_node_through_its_own_interfaces = classes()
@@ -239,25 +240,29 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areNotOursExcept(RECOVERY, CATALOG, MEMBERS, SERVER, DISK, CORE, TYPED));
 
     @ArchTest
+    static final ArchRule thread_pools_see_nothing_of_a_node =
+            classes().that().resideInAPackage(THREADS).should().onlyDependOnClassesThat(areNotOursExcept(THREADS));
+
+    @ArchTest
     static final ArchRule forwarding_sees_only_the_core = classes()
             .that()
             .resideInAPackage(CALLS)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(CALLS, CORE, REPLICA));
+            .onlyDependOnClassesThat(areNotOursExcept(CALLS, THREADS, CORE, REPLICA));
 
     @ArchTest
     static final ArchRule requests_and_responses_see_no_node = classes()
             .that()
             .resideInAPackage(SERVER)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(SERVER, MEMORY, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
+            .onlyDependOnClassesThat(areNotOursExcept(SERVER, THREADS, MEMORY, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
 
     @ArchTest
     static final ArchRule facts_about_peers_need_no_node = classes()
             .that()
             .resideInAPackage(MEMBERS)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(MEMBERS, ACCESS, SERVER, CALLS, CORE, HTTP));
+            .onlyDependOnClassesThat(areNotOursExcept(MEMBERS, THREADS, ACCESS, SERVER, CALLS, CORE, HTTP));
 
     @ArchTest
     static final ArchRule the_access_sees_only_requests = classes()
@@ -279,7 +284,7 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(API)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(API, MEMORY, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+            .onlyDependOnClassesThat(areNotOursExcept(API, THREADS, MEMORY, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     @ArchTest
     static final ArchRule the_metrics_see_a_node_as_its_api_does = classes()
@@ -294,7 +299,7 @@ final class ImportRulesTest {
             .resideInAPackage(ENGINE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    ENGINE, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+                    ENGINE, THREADS, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     /** The event feed may use the client's health diagnosis, so that nodes and clients agree about the cluster. */
     @ArchTest
@@ -303,7 +308,7 @@ final class ImportRulesTest {
             .resideInAPackage(EVENTS)
             .should()
             .onlyDependOnClassesThat(
-                    areNotOursExcept(EVENTS, MEMBERS, METRICS, API, SERVER, CALLS, CORE, HTTP, CLIENT));
+                    areNotOursExcept(EVENTS, THREADS, MEMBERS, METRICS, API, SERVER, CALLS, CORE, HTTP, CLIENT));
 
     /** The store and the command line have their own packages, so they can use only the node's public API. */
     @ArchTest
@@ -312,7 +317,7 @@ final class ImportRulesTest {
             .resideInAPackage(NODE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    NODE, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS,
+                    NODE, THREADS, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS,
                     METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS));
 
     @ArchTest
@@ -321,7 +326,7 @@ final class ImportRulesTest {
             .resideInAPackage(STORE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    STORE, MEMORY, KV, NODE, CALLS, SERVER, BACKUP, API, MEMBERS, CORE, REPLICA, HTTP));
+                    STORE, THREADS, MEMORY, KV, NODE, CALLS, SERVER, BACKUP, API, MEMBERS, CORE, REPLICA, HTTP));
 
     /** The demo starts nodes as processes, and uses their HTTP API. */
     @ArchTest
@@ -382,6 +387,7 @@ final class ImportRulesTest {
                     CODEC,
                     NODE,
                     CALLS,
+                    THREADS,
                     SERVER,
                     ACCESS,
                     BACKUP,

@@ -1,13 +1,13 @@
 package io.raftlite.node;
 
 import io.raftlite.http.Links;
-import io.raftlite.node.calls.SerialExecutor;
-import io.raftlite.node.calls.SharedThreads;
 import io.raftlite.node.engine.GroupScheduler;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.StorageException;
+import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.node.threads.SharedThreads;
 import io.raftlite.sim.SimLoop;
 
 /** Wires what the groups of a node share as {@link NodeHost} does, but without a port. It runs in a simulated process only. */

@@ -1,6 +1,5 @@
 package io.raftlite.node.api;
 
-import io.raftlite.node.calls.Lazy;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiRequest;
@@ -10,6 +9,7 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.threads.Lazy;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.nio.file.Path;

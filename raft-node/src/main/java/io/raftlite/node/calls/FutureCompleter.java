@@ -1,5 +1,6 @@
 package io.raftlite.node.calls;
 
+import io.raftlite.node.threads.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;

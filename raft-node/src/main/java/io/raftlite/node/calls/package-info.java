@@ -1,5 +1,5 @@
 /**
- * Forwards commands and other calls to the leader, for HTTP requests and for programs alike. Also has the node's executors.
+ * Forwards commands and other calls to the leader, for HTTP requests and for programs alike.
  *
  * <pre>
  *   Calls                       finds the leader, and retries while that cannot apply a command twice
@@ -8,8 +8,6 @@
  *   CommandSession              numbers commands, so that each is applied once
  *   CallWriter, CallReader      the wire format of forwarded calls
  *   CallContext                 what these classes need from the node
- *   SharedThreads, SharedTimer  the thread pool and the timer of all groups
- *   SerialExecutor, SerialTask  run tasks one at a time on that pool
  * </pre>
  *
  * <p>Internal: it may change with every version.

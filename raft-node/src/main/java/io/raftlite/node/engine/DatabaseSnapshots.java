@@ -2,8 +2,8 @@ package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.api.NodeReport;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.state.StateDirectory;

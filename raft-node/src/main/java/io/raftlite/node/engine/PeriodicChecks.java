@@ -1,7 +1,7 @@
 package io.raftlite.node.engine;
 
-import io.raftlite.node.calls.SerialTask;
-import io.raftlite.node.calls.SharedTimer;
+import io.raftlite.common.SharedTimer;
+import io.raftlite.node.threads.SerialTask;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Status;
-import io.raftlite.node.calls.SharedTimer;
+import io.raftlite.common.SharedTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.raftlite.node.state;
 
 import io.raftlite.RaftException;
-import io.raftlite.node.calls.SharedTimer;
+import io.raftlite.common.SharedTimer;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.DurableStateMachine.View;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.raftlite.node.store;
 
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.Leadership;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;

@@ -3,8 +3,8 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.common.Durations;
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.api.Gateway;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Parameter;

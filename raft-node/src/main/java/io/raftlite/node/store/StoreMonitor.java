@@ -3,7 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.Status;
 import io.raftlite.node.Leadership;
 import io.raftlite.node.RaftNode;
-import io.raftlite.node.calls.SerialTask;
+import io.raftlite.node.threads.SerialTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
 import io.raftlite.common.Durations;
+import io.raftlite.common.SharedTimer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
-import io.raftlite.node.calls.SharedTimer;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBuilder;

@@ -2,6 +2,7 @@ package io.raftlite.node.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.threads.SharedThreads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package io.raftlite.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.calls.SerialTask;
+import io.raftlite.node.threads.SerialTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

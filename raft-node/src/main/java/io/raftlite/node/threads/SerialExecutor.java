@@ -1,4 +1,4 @@
-package io.raftlite.node.calls;
+package io.raftlite.node.threads;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

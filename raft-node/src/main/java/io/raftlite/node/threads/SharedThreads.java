@@ -1,5 +1,6 @@
-package io.raftlite.node.calls;
+package io.raftlite.node.threads;
 
+import io.raftlite.common.SharedTimer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.raftlite.node.calls;
+package io.raftlite.node.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

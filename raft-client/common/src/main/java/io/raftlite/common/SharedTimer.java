@@ -1,4 +1,4 @@
-package io.raftlite.node.calls;
+package io.raftlite.common;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
