@@ -3,6 +3,7 @@ package io.raftlite.node;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
+import io.raftlite.node.engine.LeaderPin;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.threads.SerialTask;
 import java.util.Collection;

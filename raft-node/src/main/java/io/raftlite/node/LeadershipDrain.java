@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.calls.Call;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.PeriodicChecks;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.members.PeerApiClient;

@@ -17,6 +17,7 @@ import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.catalog.LocalGroups;
 import io.raftlite.node.catalog.ReconcilePlanner;
 import io.raftlite.node.catalog.Reconciler;
+import io.raftlite.node.engine.FoundingGuard;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;

@@ -9,6 +9,7 @@ import io.raftlite.http.SnapshotHandler;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.NodeApi;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.AdmissionFilter;
 import io.raftlite.node.http.BatchConnection;

@@ -1,5 +1,8 @@
 package io.raftlite.node;
 
+import io.raftlite.http.Wire;
+import io.raftlite.node.engine.EngineSettings;
+import io.raftlite.node.engine.EngineHost;
 import io.raftlite.common.Platform;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
@@ -51,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * What a node has once, whatever the number of its groups: port, certificates, links, threads and budgets. A plain node is a
  * host with one group at {@code /}. Thread-safe.
  */
-final class NodeHost implements AutoCloseable {
+final class NodeHost implements EngineHost, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(NodeHost.class);
 
     /** The other processors read sockets, write the log, and run the state machines. */
@@ -209,8 +212,8 @@ final class NodeHost implements AutoCloseable {
                 config.name() + " [TLS] the check of the certificates", security.tls()::isPresent, security::refresh);
     }
 
-    /** Returns whether the only group is at {@code /}, so that its end is the end of this host. */
-    boolean isPlain() {
+    @Override
+    public boolean isPlain() {
         return isPlain;
     }
 
@@ -219,7 +222,8 @@ final class NodeHost implements AutoCloseable {
         catalogFields = fieldsOfBackups;
     }
 
-    boolean hasCatalog() {
+    @Override
+    public boolean hasCatalog() {
         return catalogFields != null;
     }
 
@@ -247,6 +251,21 @@ final class NodeHost implements AutoCloseable {
         return drain;
     }
 
+    @Override
+    public int priorityLimit() {
+        return drain.priorityLimit();
+    }
+
+    @Override
+    public void elected() {
+        drain.elected();
+    }
+
+    @Override
+    public boolean holdsElections(URI group, DataDirectory data) {
+        return recovery.holdsElections(group, data);
+    }
+
     NodeRecovery recovery() {
         return recovery;
     }
@@ -259,13 +278,13 @@ final class NodeHost implements AutoCloseable {
         return links;
     }
 
-    /** Returns the threads that run the state machines, and encode the logs. */
-    SharedThreads workers() {
+    @Override
+    public SharedThreads workers() {
         return workers;
     }
 
-    /** Returns the threads for tasks that may block. */
-    SharedThreads background() {
+    @Override
+    public SharedThreads background() {
         return background;
     }
 
@@ -279,16 +298,18 @@ final class NodeHost implements AutoCloseable {
         return budgets;
     }
 
-    /** Returns the memory for the groups, their sessions and their stores. */
-    StateMemory memory() {
+    @Override
+    public StateMemory memory() {
         return memory;
     }
 
-    DiskBudget diskBudget() {
+    @Override
+    public DiskBudget diskBudget() {
         return diskBudget;
     }
 
-    Semaphore copySlots() {
+    @Override
+    public Semaphore copySlots() {
         return copySlots;
     }
 
@@ -297,21 +318,39 @@ final class NodeHost implements AutoCloseable {
         return isPlain ? budgets : budgets.part();
     }
 
-    /** Returns the limit on the log lines of one more group; a single group limits itself. */
-    LogLimit logLines() {
+    @Override
+    public LogLimit logLines() {
         return isPlain ? LogLimit.NONE : logLines.forGroup();
     }
 
-    /** Returns the loop of the group at this address. */
-    GroupScheduler loop(URI group) {
+    @Override
+    public GroupScheduler loop(URI group) {
         return loops.get(Math.floorMod(group.getPath().hashCode(), loops.size()));
     }
 
-    /** Creates the transport of a group. */
-    HttpTransport transport(NodeConfig group, Identity identity) {
-        String name = isPlain ? "" : Addresses.groupAt(group.advertise());
+    @Override
+    public HttpTransport transport(URI group, Identity identity) {
+        String name = isPlain ? "" : Addresses.groupAt(group);
         return new HttpTransport(
                 identity, Map.of(), links, name, config.tuning().wire());
+    }
+
+    /** Returns what the engine of a group needs of its settings. */
+    EngineSettings engineSettings(NodeConfig group) {
+        NodeConfig.Tuning tuning = group.tuning();
+        return new EngineSettings(
+                group.name(),
+                group.advertise(),
+                group.members(),
+                group.data(),
+                group.heartbeat(),
+                group.electionTimeout(),
+                tuning.priority(),
+                tuning.snapshotBytes(),
+                tuning.leaseReads(),
+                tuning.hidesCommands(),
+                !isPlain && tuning.wire() == Wire.STREAM,
+                tuning.restore().map(file -> group.clusterId()));
     }
 
     /** Opens or creates the data of a group that is not in memory. */

@@ -171,11 +171,11 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
     }
 
     /** Returns whether a group must start without elections: it is retired, or was recovered without the other survivors. */
-    boolean holdsElections(NodeConfig group, DataDirectory data) {
+    boolean holdsElections(URI group, DataDirectory data) {
         StagedPlan staged = plan;
         boolean isUnconfirmed = !staged.unseen().isEmpty() && DirectoryRecovery.isPending(data);
         String cluster = data.birth().cluster();
-        return staged.order(Addresses.groupAt(group.advertise()))
+        return staged.order(Addresses.groupAt(group))
                 .filter(order -> order.retired().contains(cluster)
                         || (isUnconfirmed && order.cluster().equals(cluster)))
                 .isPresent();

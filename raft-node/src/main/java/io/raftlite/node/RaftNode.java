@@ -25,6 +25,7 @@ import io.raftlite.node.calls.FutureCompleter;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.events.EventFeed;
@@ -152,7 +153,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
                 .isPresent();
         this.engine =
-                new Engine(host, config, budgets, birth, directory, this.machine, database, lifecycle, isFromBackup);
+                new Engine(host, host.engineSettings(config), budgets, birth, directory, this.machine, database, lifecycle, isFromBackup);
         completer.setApplier(engine::applierThread);
         this.member = new LocalMember(
                 config.name(),

@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import io.raftlite.common.SharedTimer;
 import io.raftlite.node.calls.FutureCompleter;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

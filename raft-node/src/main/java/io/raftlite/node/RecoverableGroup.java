@@ -6,6 +6,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.recovery.SurvivorReport;

@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.http.AdmissionFilter;
 import io.raftlite.node.http.HttpServer;

@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.node.engine.Engine;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;

@@ -299,7 +299,7 @@ final class ImportRulesTest {
             .resideInAPackage(ENGINE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    ENGINE, THREADS, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+                    ENGINE, CATALOG, EVENTS, THREADS, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     /** The event feed may use the client's health diagnosis, so that nodes and clients agree about the cluster. */
     @ArchTest

@@ -12,13 +12,13 @@ final class LifecycleMutants {
         return List.of(
                 of(
                         "a wiped founder ignores the calls of its members",
-                        "node/Engine.java",
+                        "node/engine/Engine.java",
                         "transport.onCalledWiped(founding::calledWiped);",
                         "",
                         "one log"),
                 of(
                         "a wiped sole founder keeps its second cluster",
-                        "node/FoundingGuard.java",
+                        "node/engine/FoundingGuard.java",
                         "if (hasFoundedAlone(status)) {",
                         "if (status == null) {",
                         "one log"),

@@ -27,6 +27,7 @@ import io.raftlite.node.calls.CallRequest;
 import io.raftlite.node.calls.CallWriter;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.FutureCompleter;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.EventLoop;
 import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.node.threads.SerialExecutor;

@@ -1,8 +1,10 @@
 /**
  * What runs the groups of a node: the rounds of the event loop, the lifecycle and the snapshots of a group, and the budgets that
- * the groups share. Knows neither the settings of a node nor its routes.
+ * the groups share. Knows neither the public types of a node nor its routes.
  *
  * <pre>
+ *   {@link Engine}              connects the replica of one group with its disk, its state machine and its peers
+ *   {@link EngineHost}          what the engine needs from its node, besides the {@link EngineSettings}
  *   {@link GroupScheduler}      one thread that steps many groups
  *   {@link EventLoop}           one group's input queues, and its step
  *   {@link StatusMonitor}       the status that a step publishes

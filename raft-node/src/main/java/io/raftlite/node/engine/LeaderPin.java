@@ -1,16 +1,16 @@
-package io.raftlite.node;
+package io.raftlite.node.engine;
 
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether an operator has chosen the leader of a group, so that {@link LeaderBalancer} must leave it there. A pin lasts for one term.
+ * Whether an operator has chosen the leader of a group, so that {@code LeaderBalancer} must leave it there. A pin lasts for one term.
  *
  * <p>After a transfer, the node that was asked for it requests the same transfer from the new leader. A leader takes such a request,
  * for itself, as a pin; release 1.1 just refuses it. The other nodes ask the leader's node before they take a group.
  */
-final class LeaderPin {
+public final class LeaderPin {
     /** The time for the pin to reach a new leader. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -28,16 +28,16 @@ final class LeaderPin {
         return true;
     }
 
-    void set(Status status) {
+    public void set(Status status) {
         term = status.term();
     }
 
-    boolean holds(Status status) {
+    public boolean holds(Status status) {
         return term == status.term();
     }
 
     /** Returns whether the leader is so new that its pin may be in flight. */
-    boolean mayArrive() {
+    public boolean mayArrive() {
         return System.nanoTime() - sinceNanos < GRACE_NANOS;
     }
 }

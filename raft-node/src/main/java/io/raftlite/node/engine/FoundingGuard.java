@@ -1,10 +1,9 @@
-package io.raftlite.node;
+package io.raftlite.node.engine;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.engine.EventLoop;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
@@ -23,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * <p>The only founder of a cluster needs no vote, so it may have begun before the first call of a member. It halts then. A majority
  * that was founded again keeps running, and refuses the old members. Thread-safe.
  */
-final class FoundingGuard {
+public final class FoundingGuard {
     /** The cause with which a node halts that has founded a second log, or has begun one from a backup. */
-    static final class SecondLogException extends IllegalStateException {
+    public static final class SecondLogException extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 
         private SecondLogException(String message) {
@@ -41,7 +40,7 @@ final class FoundingGuard {
 
     private static final Logger logger = LoggerFactory.getLogger(FoundingGuard.class);
 
-    private final NodeConfig config;
+    private final EngineSettings config;
     private final Birth birth;
     private final long incarnation;
     private final Optional<DataDirectory> directory;
@@ -52,7 +51,7 @@ final class FoundingGuard {
     private boolean isWiped;
 
     FoundingGuard(
-            NodeConfig config,
+            EngineSettings config,
             Birth birth,
             long incarnation,
             Optional<DataDirectory> directory,
@@ -83,17 +82,17 @@ final class FoundingGuard {
     }
 
     /** Returns whether this is a founder that has seen nothing of a log but no-ops, if any. */
-    static boolean isUnfounded(Status status) {
+    public static boolean isUnfounded(Status status) {
         Configuration members = status.configuration();
         return status.configurationIndex() == 0 && members.recoveries() == 0 && members.isVoter(status.self());
     }
 
-    boolean isPermitted() {
+    public boolean isPermitted() {
         return isPermitted;
     }
 
     /** Gives or takes the catalog's permit. */
-    void permit(boolean permitted) {
+    public void permit(boolean permitted) {
         isPermitted = permitted;
         loop.call(this::update);
     }
@@ -113,7 +112,7 @@ final class FoundingGuard {
 
     /** Halts a wiped member that has started from a backup again, because its stale reads would show that old state. */
     private void requireNoBackup(NodeId member, URI address) {
-        if (config.tuning().restore().isEmpty()) {
+        if (config.restoredCluster().isEmpty()) {
             return;
         }
         String port = Addresses.port(address.toString());

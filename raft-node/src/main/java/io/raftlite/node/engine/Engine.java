@@ -1,4 +1,4 @@
-package io.raftlite.node;
+package io.raftlite.node.engine;
 
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
@@ -10,30 +10,16 @@ import io.raftlite.Status;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Inbox;
-import io.raftlite.http.Links;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.http.Peering;
 import io.raftlite.http.SnapshotPuller;
 import io.raftlite.http.SystemClock;
 import io.raftlite.http.TokenBucket;
-import io.raftlite.http.Wire;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.engine.DatabaseSnapshots;
-import io.raftlite.node.engine.DiskSnapshots;
-import io.raftlite.node.engine.EventLoop;
-import io.raftlite.node.engine.GroupLifecycle;
-import io.raftlite.node.engine.InliningLimits;
-import io.raftlite.node.engine.LogCacheBudget;
-import io.raftlite.node.engine.MemorySnapshots;
-import io.raftlite.node.engine.NodeBudgets;
-import io.raftlite.node.engine.PromotionGate;
-import io.raftlite.node.engine.SnapshotDownloader;
-import io.raftlite.node.engine.SnapshotStore;
-import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.node.events.MessageCounts;
 import io.raftlite.node.events.ReplicaInternals;
 import io.raftlite.node.http.Addresses;
@@ -76,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * The running protocol within a node: connects the threads of the protocol, the disk and the state machine with the
  * peers.
  */
-final class Engine implements ReplicaInternals {
+public final class Engine implements ReplicaInternals {
     private static final Logger logger = LoggerFactory.getLogger(Engine.class);
 
     /** How many entries the lost members of a recovery may have had beyond the survivors: hours of the highest load. */
@@ -84,7 +70,8 @@ final class Engine implements ReplicaInternals {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final NodeConfig config;
+    private final EngineHost host;
+    private final EngineSettings config;
     private final Birth birth;
     private final NodeBudgets budgets;
     private final GroupLifecycle lifecycle;
@@ -98,7 +85,6 @@ final class Engine implements ReplicaInternals {
     private final Meters meters;
     private final MessageCounts messageCounts = new MessageCounts();
     private final LeaderPin pin = new LeaderPin();
-    private final LeadershipDrain drain;
     private final FoundingGuard founding;
     /** Runs the state machine. */
     private final SerialExecutor applier;
@@ -128,9 +114,9 @@ final class Engine implements ReplicaInternals {
     private volatile boolean hasFounded;
     private Configuration published = Configuration.EMPTY;
 
-    Engine(
-            NodeHost host,
-            NodeConfig config,
+    public Engine(
+            EngineHost host,
+            EngineSettings config,
             NodeBudgets budgets,
             Birth birth,
             Optional<DataDirectory> directory,
@@ -138,7 +124,7 @@ final class Engine implements ReplicaInternals {
             Optional<NodeDatabase> database,
             GroupLifecycle lifecycle,
             boolean isFromBackup) {
-        this.drain = host.drain();
+        this.host = host;
         this.machine = machine;
         this.database = database;
         this.lifecycle = lifecycle;
@@ -160,12 +146,10 @@ final class Engine implements ReplicaInternals {
         long incarnation =
                 directory.map(DataDirectory::incarnation).orElseGet(() -> RANDOM.nextLong(1, Member.NO_DISK));
         Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), incarnation);
-        this.transport = host.transport(config, identity);
+        this.transport = host.transport(config.advertise(), identity);
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
-        if (config.tuning().restore().isPresent()) {
-            transport.startedFromBackup(config.clusterId());
-        }
+        config.restoredCluster().ifPresent(transport::startedFromBackup);
         this.puller = new Lazy<>(
                 () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
         this.applier = database.map(NodeDatabase::applier).orElseGet(() -> new SerialExecutor(host.workers()));
@@ -175,7 +159,7 @@ final class Engine implements ReplicaInternals {
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
         this.mustFound = isFromBackup
-                && config.tuning().priority() == 0
+                && config.priority() == 0
                 && recovered.base().index() > 0
                 && recovered.base().configurationIndex() == 0
                 && recovered.base().configuration().recoveries() == 0
@@ -203,7 +187,7 @@ final class Engine implements ReplicaInternals {
         this.sessionMemory = host.memory().openGroup();
         lifecycle.onStop(sessionMemory::close);
         this.replica = new Replica(
-                coreConfig(incarnation, !host.isPlain() && config.tuning().wire() == Wire.STREAM),
+                coreConfig(incarnation),
                 recovered,
                 PromotionGate.before(
                         messageCounts.counting(meters.metered(transport)),
@@ -221,7 +205,7 @@ final class Engine implements ReplicaInternals {
             directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
         }
         this.holdsElections = directory
-                .filter(data -> host.recovery().holdsElections(config, data))
+                .filter(data -> host.holdsElections(config.advertise(), data))
                 .isPresent();
         replica.limitPriority(priorityLimit());
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
@@ -238,28 +222,28 @@ final class Engine implements ReplicaInternals {
     }
 
     /** See {@link Replica#logTimeMillis}. */
-    long logTimeMillis() {
+    public long logTimeMillis() {
         return replica.logTimeMillis();
     }
 
-    int priorityLimit() {
-        return holdsElections || hasFounded ? 0 : drain.priorityLimit();
+    public int priorityLimit() {
+        return holdsElections || hasFounded ? 0 : host.priorityLimit();
     }
 
     /** Keeps this member from starting elections, or ends that; it still votes. */
-    void holdElections(boolean holds) {
+    public void holdElections(boolean holds) {
         if (holdsElections != holds) {
             holdsElections = holds;
             loop.call(driven -> driven.limitPriority(priorityLimit()));
         }
     }
 
-    boolean holdsElections() {
+    public boolean holdsElections() {
         return holdsElections;
     }
 
     /** Returns the index of the database; 0 if there is none. */
-    CompletableFuture<Long> databaseIndex() {
+    public CompletableFuture<Long> databaseIndex() {
         return database.map(NodeDatabase::index).orElseGet(() -> CompletableFuture.completedFuture(0L));
     }
 
@@ -273,7 +257,7 @@ final class Engine implements ReplicaInternals {
     }
 
     private long cacheBytes(boolean isActive) {
-        return Math.min(cache.bytes(isActive), config.tuning().snapshotBytes());
+        return Math.min(cache.bytes(isActive), config.snapshotBytes());
     }
 
     private boolean votes(StatusMonitor statuses) {
@@ -292,20 +276,19 @@ final class Engine implements ReplicaInternals {
         }
     }
 
-    /** @param quiesces whether the group may quiesce, which needs {@link Links} to report when a peer's process ends */
-    private RaftConfig coreConfig(long incarnation, boolean quiesces) {
+    private RaftConfig coreConfig(long incarnation) {
         return RaftConfig.builder(birth.self(), birth.cluster())
                 .name(config.name())
-                .hidesCommands(config.tuning().hidesCommands())
+                .hidesCommands(config.hidesCommands())
                 .incarnation(incarnation)
                 .seed(RANDOM.nextLong())
                 .heartbeat(config.heartbeat())
                 .electionTimeout(config.electionTimeout())
-                .sleeps(quiesces)
+                .sleeps(config.quiesces())
                 .joined(birth.initial().members().isEmpty())
-                .leaseReads(config.tuning().leaseReads())
-                .priority(mustFound ? 1 : config.tuning().priority())
-                .snapshotBytes(config.tuning().snapshotBytes())
+                .leaseReads(config.leaseReads())
+                .priority(mustFound ? 1 : config.priority())
+                .snapshotBytes(config.snapshotBytes())
                 .maxCommandBytes(Calls.MAX_ENTRY_BYTES)
                 .logCacheBytes(cacheBytes)
                 .build();
@@ -350,7 +333,7 @@ final class Engine implements ReplicaInternals {
         boolean isElected = pin.follow(status) && status.isLeader();
         to.publish(status);
         if (isElected) {
-            drain.elected();
+            host.elected();
         }
     }
 
@@ -368,7 +351,7 @@ final class Engine implements ReplicaInternals {
     }
 
     /** Returns a member's display name: the one that it has sent, else its id. */
-    String name(NodeId member) {
+    public String name(NodeId member) {
         if (member.equals(birth.self())) {
             return config.name();
         }
@@ -380,19 +363,19 @@ final class Engine implements ReplicaInternals {
     }
 
     /** Runs {@code call} on the loop, with the future to complete. */
-    CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> call) {
+    public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> call) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
         loop.request(replica -> call.accept(replica, result), result::completeExceptionally);
         return result;
     }
 
     /** Queries the state machine of this member. */
-    CompletableFuture<Applied> read(ByteBuffer query, Consistency consistency, long minIndex) {
+    public CompletableFuture<Applied> read(ByteBuffer query, Consistency consistency, long minIndex) {
         return call((replica, result) -> read(replica, new Call.Read(query, consistency, minIndex), result));
     }
 
     /** Begins a query, on the loop. For a database the replica only confirms the read, and the query runs beside the commands. */
-    void read(Replica replica, Call.Read read, CompletableFuture<Applied> result) {
+    public void read(Replica replica, Call.Read read, CompletableFuture<Applied> result) {
         if (queries.isEmpty() || machine.isInternal(read.query())) {
             read.execute(replica, result);
             return;
@@ -409,21 +392,21 @@ final class Engine implements ReplicaInternals {
     }
 
     /** Completes when everything acknowledged before is applied here. */
-    CompletableFuture<Applied> readNothing() {
+    public CompletableFuture<Applied> readNothing() {
         return read(NodeStateMachine.BARRIER, Consistency.LINEARIZABLE, 0);
     }
 
-    Status status() {
+    public Status status() {
         return monitor.status();
     }
 
     /** See {@link StatusMonitor#await}. */
-    CompletableFuture<Status> await(Predicate<Status> condition, Duration limit) {
+    public CompletableFuture<Status> await(Predicate<Status> condition, Duration limit) {
         return monitor.await(condition, limit);
     }
 
     /** Returns whether commands must wait for free space on the disk. */
-    boolean isDiskFull() {
+    public boolean isDiskFull() {
         return directory.isPresent() && directory.get().log().isFull();
     }
 
@@ -439,109 +422,109 @@ final class Engine implements ReplicaInternals {
 
     /** Returns the thread of the state machine, which also completes futures; null while it has no work. */
     @Nullable
-    Thread applierThread() {
+    public Thread applierThread() {
         return applier.thread();
     }
 
     /** Returns the number of sessions that the replicated state remembers. */
-    int sessions() {
+    public int sessions() {
         return sessions;
     }
 
     /** Returns whether this member leads, and should call {@link #expireSessions}. */
-    boolean isExpiryDue() {
+    public boolean isExpiryDue() {
         return sessionMemory.isExpiryDue(System.nanoTime()) && status().isLeader();
     }
 
     /** See {@link Replica#expireSessions}. After a failure, it is due again later. */
-    void expireSessions() {
+    public void expireSessions() {
         var unused = call(Replica::expireSessions);
     }
 
     /** Returns the executor of the state machine; its tasks run between two commands. */
-    Executor applier() {
+    public Executor applier() {
         return applier;
     }
 
-    Executor background() {
+    public Executor background() {
         return background;
     }
 
-    NodeBudgets budgets() {
+    public NodeBudgets budgets() {
         return budgets;
     }
 
-    FoundingGuard founding() {
+    public FoundingGuard founding() {
         return founding;
     }
 
-    LeaderPin pin() {
+    public LeaderPin pin() {
         return pin;
     }
 
-    Meters meters() {
+    public Meters meters() {
         return meters;
     }
 
-    MessageCounts messageCounts() {
+    public MessageCounts messageCounts() {
         return messageCounts;
     }
 
     /** Returns what receives the messages of peers. */
-    Inbox inbox() {
+    public Inbox inbox() {
         return meters.metered((Inbox) loop);
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 
-    StatusMonitor monitor() {
+    public StatusMonitor monitor() {
         return monitor;
     }
 
-    HttpTransport transport() {
+    public HttpTransport transport() {
         return transport;
     }
 
     /** Returns the handler that sends this node's snapshots to its peers. */
-    HttpHandler snapshotHandler() {
+    public HttpHandler snapshotHandler() {
         return transport.snapshotHandler(snapshots, budgets.snapshotSends());
     }
 
     /** Returns where a member was reached last; the configuration may still have an older address. */
-    Optional<URI> address(NodeId id) {
+    public Optional<URI> address(NodeId id) {
         return transport
                 .address(id)
                 .or(() -> monitor.status().configuration().member(id).map(member -> URI.create(member.address())));
     }
 
-    NodeReport.SnapshotReport snapshotReport() {
+    public NodeReport.SnapshotReport snapshotReport() {
         return snapshots.report(monitor.status().snapshot(), fetcher.receiving());
     }
 
     /** Returns whether the state machine has a database that it has not closed. */
-    boolean holdsDatabase() {
+    public boolean holdsDatabase() {
         return database.filter(own -> !own.isClosed()).isPresent();
     }
 
     /** Has the database closed, after the loop has stopped; {@link #awaitMachine} waits for that. */
-    void closeDatabase() {
+    public void closeDatabase() {
         database.ifPresent(NodeDatabase::close);
     }
 
     /** Waits for the state machine after the loop has stopped, unless it calls this; interrupts it after {@code limit}. */
-    void awaitMachine(Duration limit) throws InterruptedException {
+    public void awaitMachine(Duration limit) throws InterruptedException {
         applier.close(limit);
     }
 
     /** Like {@link #awaitMachine}, for the callbacks of the last futures. */
-    void awaitCallbacks(Duration limit) throws InterruptedException {
+    public void awaitCallbacks(Duration limit) throws InterruptedException {
         completer.close(limit);
     }
 
     /** Closes the connections to the peers. */
-    void disconnect() {
+    public void disconnect() {
         // Close even an unused puller: after an interrupted stop the loop may still request a download, which must be
         // refused.
         puller.get().close();

@@ -1,0 +1,52 @@
+package io.raftlite.node.engine;
+
+import io.raftlite.http.HttpTransport;
+import io.raftlite.http.Identity;
+import io.raftlite.node.memory.StateMemory;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.threads.SharedThreads;
+import io.raftlite.replica.LogLimit;
+import java.net.URI;
+import java.util.concurrent.Semaphore;
+
+/** What the {@link Engine} of a group gets from its node. A group is identified by its address. Thread-safe. */
+public interface EngineHost {
+    /** Returns whether the only group is at {@code /}, so that its end is the end of the node. */
+    boolean isPlain();
+
+    /** Returns whether the catalog runs here, which then permits the founding of every other log. */
+    boolean hasCatalog();
+
+    /** Returns the threads that run the state machines, and encode the logs. */
+    SharedThreads workers();
+
+    /** Returns the threads for tasks that may block. */
+    SharedThreads background();
+
+    /** Returns the loop that steps a group. */
+    GroupScheduler loop(URI group);
+
+    /** Creates the transport of a group. */
+    HttpTransport transport(URI group, Identity identity);
+
+    /** Returns the memory for the groups, their sessions and their stores. */
+    StateMemory memory();
+
+    DiskBudget diskBudget();
+
+    /** Returns what counts the large databases that are being copied for other members. */
+    Semaphore copySlots();
+
+    /** Returns the limit on the log lines of one more group; a single group limits itself. */
+    LogLimit logLines();
+
+    /** Returns the highest priority that a group may have here. A drained node has a low one. */
+    int priorityLimit();
+
+    /** Called when this node has become the leader of a group. */
+    void elected();
+
+    /** Returns whether a recovery requires that a group starts without elections. */
+    boolean holdsElections(URI group, DataDirectory data);
+}
