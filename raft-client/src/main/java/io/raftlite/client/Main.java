@@ -1,5 +1,7 @@
 package io.raftlite.client;
 
+import io.raftlite.client.cli.ClientProgram;
+
 /** The program {@code raft-client}: the command line of a cluster. */
 public final class Main {
     private Main() {}
@@ -10,12 +12,9 @@ public final class Main {
      */
     public static void main(String[] arguments) {
         try {
-            // By name, like a manifest: the command line uses this package, which must not depend on it in turn.
-            Class.forName("io.raftlite.client.cli.ClientProgram")
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) arguments);
-        } catch (ReflectiveOperationException failure) {
-            throw new LinkageError("the command line has failed; if a class is missing, use the runnable jar", failure);
+            ClientProgram.main(arguments);
+        } catch (NoClassDefFoundError missing) {
+            throw new LinkageError("a class of the command line is missing; use the runnable jar", missing);
         }
     }
 }

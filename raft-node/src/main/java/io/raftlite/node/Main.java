@@ -1,5 +1,7 @@
 package io.raftlite.node;
 
+import io.raftlite.node.cli.NodeProgram;
+
 /** The program {@code raft-node}: runs one node or a demo cluster of three, and has tools for data directories. */
 public final class Main {
     private Main() {}
@@ -7,12 +9,9 @@ public final class Main {
     /** Runs the program; ends the process with 0, 1 (could not start, or halted), 2 (usage) or 70 (a bug). */
     public static void main(String[] arguments) {
         try {
-            // Uses reflection, because the command line depends on this package, and packages must have no cycle.
-            Class.forName("io.raftlite.node.cli.NodeProgram")
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) arguments);
-        } catch (ReflectiveOperationException failure) {
-            throw new LinkageError("the command line has failed; if a class is missing, use the runnable jar", failure);
+            NodeProgram.main(arguments);
+        } catch (NoClassDefFoundError missing) {
+            throw new LinkageError("a class of the command line is missing; use the runnable jar", missing);
         }
     }
 }

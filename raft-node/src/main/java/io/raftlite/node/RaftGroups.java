@@ -1,9 +1,9 @@
 package io.raftlite.node;
 
+import io.raftlite.node.store.StoreBudgets;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlite.NodeId;
-import io.raftlite.node.api.StoreFactory;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
@@ -129,7 +129,7 @@ public final class RaftGroups implements AutoCloseable {
     private final NodeConfig config;
     private final NodeHost host;
     private final HostedGroups groups;
-    private final Supplier<StoreFactory<RaftNode>> stores = new Lazy<>(RaftNode::loadStores);
+    private final Supplier<StoreBudgets> stores = new Lazy<>(StoreBudgets::new);
     private final Optional<ManagedGroups> managed;
     private final Optional<GroupAdmin> admin;
     private final Optional<GroupRestorer> restorer;

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.node.store.StoreBudgets;
 import static java.util.Objects.requireNonNull;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -13,7 +14,6 @@ import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.api.StatusHandlers;
-import io.raftlite.node.api.StoreFactory;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.BackupTrial;
@@ -62,7 +62,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -337,28 +336,18 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      * @throws NodeException if the data cannot be used or the port cannot be had; nothing is left running then
      */
     public static RaftNode start(NodeConfig config) throws NodeException {
-        return startPlain(config, host -> startStore(host, config, loadStores(), Optional.empty()));
-    }
-
-    /** Returns what creates the stores of one node. */
-    @SuppressWarnings("unchecked") // The only provider is that of this module.
-    static StoreFactory<RaftNode> loadStores() {
-        return ServiceLoader.load(StoreFactory.class, StoreFactory.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException(
-                                "the key-value store is missing: keep the files in META-INF/services when you repackage raft-node"));
+        return startPlain(config, host -> startStore(host, config, new StoreBudgets(), Optional.empty()));
     }
 
     /** Starts a group with the store on a host. */
     static RaftNode startStore(
             NodeHost host,
             NodeConfig config,
-            StoreFactory<RaftNode> stores,
+            StoreBudgets stores,
             Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
         NodeBudgets budgets = host.budgetsOfGroup();
-        StoreFactory.Store<RaftNode> store =
+        StoreBudgets.Store store =
                 stores.create(config.name(), config.spoolDirectory(), budgets.clients(), host.memory());
         try {
             RaftNode started = start(

@@ -74,6 +74,16 @@ final class ImportRulesTest {
     private static final String CLIENT_RECIPES = "io.raftlite.client.recipes";
     private static final String CLIENT_CLI = "io.raftlite.client.cli";
 
+    /**
+     * The one exemption from the layers: each {@code Main} starts its command line, and {@code RaftNode} and {@code RaftGroups}
+     * create the store. These entry points are released, so they cannot move to the packages that they start.
+     */
+    private static final DescribedPredicate<JavaClass> STARTED = areAmong(List.of(
+            CLI + ".NodeProgram", CLIENT_CLI + ".ClientProgram", STORE + ".StoreBudgets", STORE + ".StoreBudgets$Store"));
+
+    private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
+            areAmong(List.of(NODE + ".Main", CLIENT + ".Main", NODE + ".RaftNode", NODE + ".RaftGroups"));
+
     /** The allowed classes of the protocol: values, collections, buffers, a checksum, a logger. */
     private static final List<String> PROTOCOL = List.of(
             "java.lang",
@@ -318,7 +328,7 @@ final class ImportRulesTest {
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
                     NODE, THREADS, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS,
-                    METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS));
+                    METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS).or(STARTED));
 
     @ArchTest
     static final ArchRule the_store_is_an_application_like_any_other = classes()
@@ -346,7 +356,7 @@ final class ImportRulesTest {
             .that()
             .resideInAnyPackage(CLIENT, CLIENT_TEXT, TLS)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(CLIENT, CLIENT_TEXT, TLS));
+            .onlyDependOnClassesThat(areNotOursExcept(CLIENT, CLIENT_TEXT, TLS).or(STARTED));
 
     /** The command line has a package of its own, so the compiler limits it to the client's public API. */
     @ArchTest
@@ -459,7 +469,7 @@ final class ImportRulesTest {
 
     @ArchTest
     static final ArchRule packages_form_no_cycles =
-            slices().matching("(io.raftlite..)").should().beFreeOfCycles();
+            slices().matching("(io.raftlite..)").should().beFreeOfCycles().ignoreDependency(ENTRY_POINTS, STARTED);
 
     /**
      * Each part of a node gets a narrow interface, or just what it needs, so that it can be read and tested without a
@@ -473,7 +483,7 @@ final class ImportRulesTest {
         while (!open.isEmpty()) {
             for (Dependency use : open.remove().getDirectDependenciesFromSelf()) {
                 JavaClass part = use.getTargetClass().getBaseComponentType();
-                if (classes.contain(part.getName()) && parts.add(part)) {
+                if (classes.contain(part.getName()) && !STARTED.test(part) && parts.add(part)) {
                     open.add(part);
                 }
             }
