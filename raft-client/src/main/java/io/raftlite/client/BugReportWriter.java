@@ -82,7 +82,8 @@ final class BugReportWriter {
         }
         files.put(SUMMARY, summary());
         ArchiveFormat kind = ArchiveFormat.of(file.toString());
-        AtomicFile.write(file, (channel, temporary) -> kind.write(files, now, Channels.newOutputStream(channel)), options);
+        AtomicFile.write(
+                file, (channel, temporary) -> kind.write(files, now, Channels.newOutputStream(channel)), options);
         return new BugReport(Files.size(file), List.copyOf(files.keySet()), missing);
     }
 

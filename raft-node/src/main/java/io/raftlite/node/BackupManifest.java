@@ -1,7 +1,7 @@
 package io.raftlite.node;
 
-import io.raftlite.common.AtomicFile;
 import io.raftlite.Status;
+import io.raftlite.common.AtomicFile;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.catalog.Catalog;

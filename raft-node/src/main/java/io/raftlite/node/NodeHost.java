@@ -1,14 +1,14 @@
 package io.raftlite.node;
 
-import io.raftlite.http.Wire;
-import io.raftlite.node.engine.EngineSettings;
-import io.raftlite.node.engine.EngineHost;
 import io.raftlite.common.Platform;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Links;
+import io.raftlite.http.Wire;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.engine.DatabaseSnapshots;
+import io.raftlite.node.engine.EngineHost;
+import io.raftlite.node.engine.EngineSettings;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.GroupScheduler;
 import io.raftlite.node.engine.HeapMonitor;

@@ -1,6 +1,5 @@
 package io.raftlite.node;
 
-import io.raftlite.node.store.StoreBudgets;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlite.NodeId;
@@ -9,6 +8,7 @@ import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
+import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.HttpHandler;

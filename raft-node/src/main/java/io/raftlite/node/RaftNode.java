@@ -1,6 +1,5 @@
 package io.raftlite.node;
 
-import io.raftlite.node.store.StoreBudgets;
 import static java.util.Objects.requireNonNull;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -45,6 +44,7 @@ import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.node.threads.SerialTask;
 import io.raftlite.replica.Applied;
@@ -151,8 +151,16 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         this.completer = new FutureCompleter(host.callbacks());
         boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
                 .isPresent();
-        this.engine =
-                new Engine(host, host.engineSettings(config), budgets, birth, directory, this.machine, database, lifecycle, isFromBackup);
+        this.engine = new Engine(
+                host,
+                host.engineSettings(config),
+                budgets,
+                birth,
+                directory,
+                this.machine,
+                database,
+                lifecycle,
+                isFromBackup);
         completer.setApplier(engine::applierThread);
         this.member = new LocalMember(
                 config.name(),
@@ -341,10 +349,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     /** Starts a group with the store on a host. */
     static RaftNode startStore(
-            NodeHost host,
-            NodeConfig config,
-            StoreBudgets stores,
-            Optional<NodeBootstrap.CatalogIdentity> given)
+            NodeHost host, NodeConfig config, StoreBudgets stores, Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
         NodeBudgets budgets = host.budgetsOfGroup();
         StoreBudgets.Store store =

@@ -81,7 +81,8 @@ class ContinueAfterRestoreTest {
 
         assertThat(next.result().getLong(0)).isEqualTo(102);
         assertThat(next.index()).isGreaterThan(OLD_INDEX);
-        assertThat(BackupFormat.header(directory.resolve("new")).logTimeMillis()).isGreaterThanOrEqualTo(OLD_MILLIS);
+        assertThat(BackupFormat.header(directory.resolve("new")).logTimeMillis())
+                .isGreaterThanOrEqualTo(OLD_MILLIS);
     }
 
     @ParameterizedTest

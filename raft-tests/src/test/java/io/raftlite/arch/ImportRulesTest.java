@@ -79,7 +79,10 @@ final class ImportRulesTest {
      * create the store. These entry points are released, so they cannot move to the packages that they start.
      */
     private static final DescribedPredicate<JavaClass> STARTED = areAmong(List.of(
-            CLI + ".NodeProgram", CLIENT_CLI + ".ClientProgram", STORE + ".StoreBudgets", STORE + ".StoreBudgets$Store"));
+            CLI + ".NodeProgram",
+            CLIENT_CLI + ".ClientProgram",
+            STORE + ".StoreBudgets",
+            STORE + ".StoreBudgets$Store"));
 
     private static final DescribedPredicate<JavaClass> ENTRY_POINTS =
             areAmong(List.of(NODE + ".Main", CLIENT + ".Main", NODE + ".RaftNode", NODE + ".RaftGroups"));
@@ -265,7 +268,8 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(SERVER)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(SERVER, THREADS, MEMORY, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
+            .onlyDependOnClassesThat(
+                    areNotOursExcept(SERVER, THREADS, MEMORY, TLS, CALLS, CORE, REPLICA, HTTP, CODEC, DISK));
 
     @ArchTest
     static final ArchRule facts_about_peers_need_no_node = classes()
@@ -294,7 +298,8 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(API)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(API, THREADS, MEMORY, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+            .onlyDependOnClassesThat(
+                    areNotOursExcept(API, THREADS, MEMORY, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
 
     @ArchTest
     static final ArchRule the_metrics_see_a_node_as_its_api_does = classes()
@@ -309,7 +314,8 @@ final class ImportRulesTest {
             .resideInAPackage(ENGINE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    ENGINE, CATALOG, EVENTS, THREADS, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA, HTTP, DISK));
+                    ENGINE, CATALOG, EVENTS, THREADS, MEMORY, STATE, METRICS, API, BACKUP, SERVER, CALLS, CORE, REPLICA,
+                    HTTP, DISK));
 
     /** The event feed may use the client's health diagnosis, so that nodes and clients agree about the cluster. */
     @ArchTest
@@ -327,8 +333,9 @@ final class ImportRulesTest {
             .resideInAPackage(NODE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                    NODE, THREADS, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API, MEMBERS,
-                    METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS).or(STARTED));
+                            NODE, THREADS, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API,
+                            MEMBERS, METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS)
+                    .or(STARTED));
 
     @ArchTest
     static final ArchRule the_store_is_an_application_like_any_other = classes()

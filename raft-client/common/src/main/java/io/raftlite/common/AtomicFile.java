@@ -1,9 +1,9 @@
 package io.raftlite.common;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.channels.Channels;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -48,7 +48,8 @@ public final class AtomicFile {
     /** Creates or replaces a file with a text, by way of a temporary file in the same directory, which need not exist. */
     public static void replace(Path file, Path temporary, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        ContentWriter writer = (empty, unused) -> Channels.newOutputStream(empty).write(bytes);
+        ContentWriter writer =
+                (empty, unused) -> Channels.newOutputStream(empty).write(bytes);
         writeAndRename(temporary, file.toAbsolutePath(), writer, true);
     }
 

@@ -1,7 +1,7 @@
 package io.raftlite.common;
 
-import java.util.Optional;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,8 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.protocol.BackupHeader;
-import io.raftlite.protocol.BackupFormat;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.BackupOrigin;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -1,11 +1,11 @@
 package io.raftlite.client.cli;
 
-import io.raftlite.common.AtomicFile;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Groups;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.AtomicFile;
 import io.raftlite.common.Platform;
 import io.raftlite.protocol.BackupOrigin;
 import io.raftlite.tls.TextFiles;

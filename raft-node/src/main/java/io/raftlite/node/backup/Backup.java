@@ -1,9 +1,9 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.protocol.BackupHeader;
-import io.raftlite.protocol.BackupFormat;
 import io.raftlite.Configuration;
 import io.raftlite.node.state.Archive;
+import io.raftlite.protocol.BackupFormat;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.common.AtomicFile;
 import io.raftlite.RaftException;
+import io.raftlite.common.AtomicFile;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;

@@ -1,14 +1,14 @@
 package io.raftlite.node.store;
 
-import java.util.function.Function;
-import io.undertow.server.HttpHandler;
-import io.raftlite.replica.StateMachine;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.memory.StateMemory;
+import io.raftlite.replica.StateMachine;
+import io.undertow.server.HttpHandler;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** Creates the stores of a node, and holds the limits that they share. A plain node has one store. Thread-safe. */
 public final class StoreBudgets {
@@ -19,7 +19,6 @@ public final class StoreBudgets {
      * @param release is called when the node has stopped, or has failed to start
      */
     public record Store(StateMachine machine, Function<RaftNode, HttpHandler> routes, Runnable release) {}
-
 
     private final HistoryBudget history = HistoryBudget.ofHeap();
     private final WatchBudget watches = WatchBudget.ofHeap();
