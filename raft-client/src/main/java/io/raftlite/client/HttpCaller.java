@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.common.Durations;
+import io.raftlite.common.ShortCacheDns;
 import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -166,7 +167,7 @@ final class HttpCaller implements AutoCloseable {
                                 ? List.of(ConnectionSpec.MODERN_TLS, ConnectionSpec.CLEARTEXT)
                                 : List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                .dns(new ShortCacheDns(Dns.SYSTEM, System::nanoTime))
+                .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
                 .retryOnConnectionFailure(false)
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))

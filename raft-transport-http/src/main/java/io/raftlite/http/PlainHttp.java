@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.ShortCacheDns;
 import java.io.IOException;
 import java.net.Proxy;
 import java.nio.ByteBuffer;
@@ -46,7 +47,7 @@ public final class PlainHttp {
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                .dns(new ShortCacheDns(Dns.SYSTEM, System::nanoTime))
+                .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
                 .addNetworkInterceptor(PlainHttp::withoutDelay)
                 .connectionPool(pool(MAX_IDLE))
                 .retryOnConnectionFailure(false)

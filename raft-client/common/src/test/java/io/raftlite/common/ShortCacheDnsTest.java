@@ -1,4 +1,4 @@
-package io.raftlite.http;
+package io.raftlite.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import okhttp3.Dns;
 import org.junit.jupiter.api.Test;
 
 class ShortCacheDnsTest {
@@ -25,7 +24,7 @@ class ShortCacheDnsTest {
         Map<String, Long> kept = new HashMap<>();
         Map<String, InetAddress> found = new HashMap<>();
         InetAddress moved = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
-        Dns java = host -> {
+        ShortCacheDns.Resolver java = host -> {
             if (seconds >= kept.getOrDefault(host, 0L)) {
                 kept.put(host, seconds + JAVA_KEEPS_SECONDS);
                 found.put(host, seconds < 100 ? OLD : moved);
@@ -46,7 +45,7 @@ class ShortCacheDnsTest {
 
     @Test
     void host_that_is_known_in_small_letters_alone_is_found() throws UnknownHostException {
-        Dns strict = host -> {
+        ShortCacheDns.Resolver strict = host -> {
             asked.add(host);
             if (!host.equals("node")) {
                 throw new UnknownHostException(host);

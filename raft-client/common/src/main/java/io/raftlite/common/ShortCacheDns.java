@@ -1,4 +1,4 @@
-package io.raftlite.http;
+package io.raftlite.common;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import okhttp3.Dns;
 
 /**
  * Resolves host names, with results that are at most a few seconds old. A node that moves keeps its name, but gets a
@@ -17,19 +16,24 @@ import okhttp3.Dns;
  * program. But the cache distinguishes upper and lower case, and DNS does not. So every two seconds, names are spelled
  * differently. There are only 32 spellings, so the cache stays small even if it keeps everything.
  */
-final class ShortCacheDns implements Dns {
+public final class ShortCacheDns {
+    /** Resolves host names through Java's cache. */
+    @FunctionalInterface
+    public interface Resolver {
+        List<InetAddress> lookup(String host) throws UnknownHostException;
+    }
+
     private static final long SPELLING_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int LETTERS = 5;
 
-    private final Dns dns;
+    private final Resolver dns;
     private final LongSupplier nanoTime;
 
-    ShortCacheDns(Dns dns, LongSupplier nanoTime) {
+    public ShortCacheDns(Resolver dns, LongSupplier nanoTime) {
         this.dns = dns;
         this.nanoTime = nanoTime;
     }
 
-    @Override
     public List<InetAddress> lookup(String host) throws UnknownHostException {
         try {
             List<InetAddress> found = new ArrayList<>();
