@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.CommandFrames;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * sends the next one, which avoids waking another thread.
  */
 final class BatchCaller {
-    private static final int MAX_COMMANDS = 1_024;
     static final int MAX_BYTES = 1 << 20;
 
     /** Receives the result of a command, once: a response or a failure, such as an {@link HttpFailure}. */
@@ -151,7 +151,7 @@ final class BatchCaller {
                 late = takeLate();
                 int bytes = 0;
                 Optional<KnownIncarnation> incarnation = Optional.empty();
-                while (!waiting.isEmpty() && batch.size() < MAX_COMMANDS) {
+                while (!waiting.isEmpty() && batch.size() < CommandFrames.MAX_COMMANDS) {
                     ClientRequest next = waiting.element().request;
                     bytes += next.length();
                     boolean isForAnother = incarnation.isPresent()

@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.protocol.StreamFrames;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -9,19 +10,11 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * An upgraded connection to a node, and the frames on it. One thread at a time writes, and one reads. A text is a u16 length,
- * then UTF-8:
- *
- * <pre>
- *   u32       length of what follows in this frame
- *   request   u32 number, text path and query, text X-Raft-Life, the frames of a {@link Batch}
- *   response  u32 number, u16 status, text X-Raft-Life, text Location, text Content-Type, the body
- * </pre>
+ * An upgraded connection to a node, which carries {@link StreamFrames}. One thread at a time writes, and one reads.
  *
  * <p>It uses the socket's own streams, because those of OkHttp fail on a thread that is interrupted.
  */
@@ -30,17 +23,6 @@ final class BatchSocket {
     private static final int IDLE_MILLIS = 60_000;
 
     private static final int BUFFER_BYTES = 64 << 10;
-
-    /** A response. */
-    record Frame(int number, int status, String incarnation, String location, String type, ByteBuffer body) {
-        NodeResponse response(SentBatch to) throws ProtocolException {
-            if (status == NodeResponse.OK && !incarnation.isEmpty()) {
-                to.request().incarnation().ifPresent(own -> own.update(incarnation));
-                to.route().caller().incarnation().update(incarnation);
-            }
-            return NodeResponse.of(to.route().node(), status, location, type, body);
-        }
-    }
 
     private static final class Input extends BufferedInputStream {
         private Input(InputStream in) {
@@ -92,22 +74,10 @@ final class BatchSocket {
     }
 
     /** Adds a request to the next write, and returns its size. */
-    int append(int number, SentBatch batch) {
-        byte[] target = batch.route().target().getBytes(StandardCharsets.UTF_8);
-        byte[] incarnation = batch.request()
-                .incarnation()
-                .map(KnownIncarnation::disks)
-                .orElse("")
-                .getBytes(StandardCharsets.UTF_8);
-        byte[] body = batch.request().content().orElseThrow().bytes();
-        int size = 2 * Integer.BYTES + 2 * Short.BYTES + target.length + incarnation.length + body.length;
-        if (out.remaining() < size) {
-            out = ByteBuffer.allocate(2 * out.position() + size).put(out.flip());
-        }
-        out.putInt(size - Integer.BYTES).putInt(number);
-        out.putShort((short) target.length).put(target);
-        out.putShort((short) incarnation.length).put(incarnation).put(body);
-        return size;
+    int append(StreamFrames.Request request) {
+        int before = out.position();
+        out = request.appendTo(out);
+        return out.position() - before;
     }
 
     /** Writes the added requests. A failure closes the connection, so the reading thread reports it. */
@@ -134,20 +104,14 @@ final class BatchSocket {
         return input.hasFrame();
     }
 
-    Frame read() throws IOException {
+    StreamFrames.Response read() throws IOException {
         int length = in.readInt();
         if (length < 0 || length > HttpCaller.MAX_BODY_BYTES) {
             throw new ProtocolException("a frame of its responses has " + length + " bytes");
         }
         ByteBuffer frame = ByteBuffer.allocate(length);
         in.readFully(frame.array());
-        return new Frame(frame.getInt(), frame.getShort(), text(frame), text(frame), text(frame), frame.slice());
-    }
-
-    private static String text(ByteBuffer in) {
-        byte[] text = new byte[Short.toUnsignedInt(in.getShort())];
-        in.get(text);
-        return new String(text, StandardCharsets.UTF_8);
+        return StreamFrames.Response.read(frame);
     }
 
     /** Aborts reads and writes at once; closing a TLS socket would wait for a blocked write. Thread-safe. */

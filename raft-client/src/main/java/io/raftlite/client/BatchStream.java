@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
@@ -18,13 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A stream that is <em>retired</em> takes no more batches, and closes when none is in flight. Thread-safe.
  */
 final class BatchStream {
-    static final String PATH = "/api/v1/batches";
-    static final String PROTOCOL = "raft-lite-batches";
 
     /** With its framing, a batch stays below the node's limit of 256 KiB. */
     static final int MAX_BYTES = 192 << 10;
-
-    private static final int DECLINED = 421;
 
     /** A destination that has commands, and no batch in flight. */
     interface Source {
@@ -114,7 +111,7 @@ final class BatchStream {
             if (!isRetired
                     && batch.request().length() <= MAX_BYTES
                     && !batch.route().caller().isClosed()) {
-                int bytes = socket.append(++lastNumber, batch);
+                int bytes = socket.append(batch.frame(++lastNumber));
                 inFlight.put(lastNumber, new InFlight(batch, bytes));
                 inFlightBytes += bytes;
                 setTimer(batch.deadline());
@@ -219,7 +216,7 @@ final class BatchStream {
         }
     }
 
-    private void take(BatchSocket.Frame frame, List<SentBatch> ended) throws ProtocolException {
+    private void take(StreamFrames.Response frame, List<SentBatch> ended) throws ProtocolException {
         InFlight sent;
         synchronized (this) {
             sent = inFlight.remove(frame.number());
@@ -232,12 +229,12 @@ final class BatchStream {
             }
             inFlightBytes -= sent.bytes;
         }
-        if (frame.status() == DECLINED) {
+        if (frame.status() == StreamFrames.DECLINED) {
             sent.batch.sendOverHttp();
             return;
         }
         try {
-            ended.add(sent.batch.end(frame.response(sent.batch), null));
+            ended.add(sent.batch.end(sent.batch.read(frame), null));
         } catch (ProtocolException unreadable) {
             ended.add(sent.batch.end(null, new HttpFailure(unreadable, true)));
         }

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -52,7 +53,7 @@ final class BatchStreams {
         private void open(HttpCaller caller, URI node) {
             BatchStream opened;
             try {
-                opened = new BatchStream(BatchStreams.this, caller, caller.upgrade(node, url + BatchStream.PATH));
+                opened = new BatchStream(BatchStreams.this, caller, caller.upgrade(node, url + StreamFrames.PATH));
                 connected.add(opened);
                 stream = opened;
             } catch (IOException refused) {

@@ -3,6 +3,8 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.SessionWindow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,15 +89,17 @@ record ClientRequest(
     }
 
     /** Adds the session and the sequence number to a command. */
-    ClientRequest inSession(long session, long sequence, long seen) {
-        Optional<RequestContent> numbered =
-                Optional.of(Batch.inSession(content.orElseThrow(), session, sequence, seen));
+    ClientRequest inSession(SessionWindow.Position position) {
+        byte[] frame = CommandFrames.inSession(content.orElseThrow().bytes(), position);
+        Optional<RequestContent> numbered = Optional.of(new RequestContent(CommandFrames.CONTENT_TYPE, frame));
         return new ClientRequest(pathAndQuery, numbered, true, "", true, incarnation);
     }
 
     /** Returns whether this command or query can join a batch for the same path. A read with options cannot. */
     boolean isBatchable() {
-        return content.isPresent() && content.get().type().equals(Batch.TYPE) && pathAndQuery.indexOf('?') < 0;
+        return content.isPresent()
+                && content.get().type().equals(CommandFrames.CONTENT_TYPE)
+                && pathAndQuery.indexOf('?') < 0;
     }
 
     /** Returns whether the state machine executes this request and returns a result. */
@@ -147,7 +151,7 @@ record ClientRequest(
     /** Creates a command of the store. */
     static ClientRequest command(String command) {
         ByteBuffer bytes = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
-        return new ClientRequest(BATCH, Optional.of(Batch.of(bytes)), !isQuery(command));
+        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(bytes)), !isQuery(command));
     }
 
     /** Creates a command of the store that will get an idempotency key, or a query with options. */
@@ -165,12 +169,12 @@ record ClientRequest(
 
     /** Creates a command of any bytes for the log of the store. */
     static ClientRequest data(byte[] command) {
-        return new ClientRequest(BATCH, Optional.of(Batch.of(ByteBuffer.wrap(command))), true);
+        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
     }
 
     /** Creates a command for any state machine. */
     static ClientRequest command(ByteBuffer command) {
-        return new ClientRequest(MACHINE_SUBMIT, Optional.of(Batch.of(command)), true);
+        return new ClientRequest(MACHINE_SUBMIT, Optional.of(RequestContent.frame(command)), true);
     }
 
     /** Creates a command for any state machine that will get an idempotency key. */
@@ -183,7 +187,7 @@ record ClientRequest(
     /** Creates a query for any state machine. */
     static ClientRequest query(ByteBuffer query, ReadOptions options) {
         String parameters = Objects.requireNonNull(options, "options").parameters();
-        return new ClientRequest(MACHINE_READ + parameters, Optional.of(Batch.of(query)), false);
+        return new ClientRequest(MACHINE_READ + parameters, Optional.of(RequestContent.frame(query)), false);
     }
 
     /** Combines requests for the same path, and for one cluster, into a batch. */
@@ -198,7 +202,7 @@ record ClientRequest(
             frames.put(request.content.orElseThrow().bytes());
             incarnation = incarnation.isPresent() ? incarnation : request.incarnation;
         }
-        RequestContent batch = new RequestContent(Batch.TYPE, frames.array());
+        RequestContent batch = new RequestContent(CommandFrames.CONTENT_TYPE, frames.array());
         return new ClientRequest(requests.get(0).pathAndQuery, Optional.of(batch), true, "", false, incarnation);
     }
 

@@ -2,7 +2,9 @@ package io.raftlite.client;
 
 import io.raftlite.common.Durations;
 import io.raftlite.common.ShortCacheDns;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
@@ -64,7 +66,7 @@ final class HttpCaller implements AutoCloseable {
     private static final Duration IDLE = Duration.ofMinutes(1);
 
     private static final Map<String, MediaType> TYPES = Stream.of(
-                    RequestContent.JSON, RequestContent.TEXT, RequestContent.BYTES, Batch.TYPE)
+                    RequestContent.JSON, RequestContent.TEXT, RequestContent.BYTES, CommandFrames.CONTENT_TYPE)
             .collect(Collectors.toMap(Function.identity(), MediaType::get));
 
     /** Tracks whether a request was sent, and on which socket. */
@@ -372,7 +374,7 @@ final class HttpCaller implements AutoCloseable {
                 .tag(MemberRoutes.Destination.class, null)
                 .url(url)
                 .header("Connection", "upgrade")
-                .header("Upgrade", BatchStream.PROTOCOL);
+                .header("Upgrade", StreamFrames.PROTOCOL);
         Call call = prepare(request, ClientRequest.get(url), MAX_CONNECT);
         try (Response response = call.execute()) {
             okio.Socket upgraded = response.socket();
@@ -434,7 +436,7 @@ final class HttpCaller implements AutoCloseable {
             // The node is about to stop. A request on an idle connection to it might get no response.
             client.connectionPool().evictAll();
             streams.of(node).retire();
-        } else if (BatchStream.PROTOCOL.equals(response.header("Upgrade"))) {
+        } else if (StreamFrames.PROTOCOL.equals(response.header("Upgrade"))) {
             streams.of(node).offered();
         }
         byte[] body = response.body().byteStream().readNBytes(MAX_BODY_BYTES + 1);
@@ -464,9 +466,9 @@ final class HttpCaller implements AutoCloseable {
     }
 
     /** Reads the response to a single command in bytes. */
-    private static Answer result(Response response, byte[] body) throws ProtocolException {
+    private static CommandFrames.Done result(Response response, byte[] body) throws ProtocolException {
         try {
-            return new Answer(
+            return new CommandFrames.Done(
                     ByteBuffer.wrap(body),
                     Long.parseLong(response.header("X-Raft-Index", "")),
                     Long.parseLong(response.header("X-Raft-Term", "")),

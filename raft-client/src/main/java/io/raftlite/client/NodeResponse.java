@@ -3,11 +3,14 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.CommandFrames.Done;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +26,10 @@ import java.util.Set;
  * @param each the responses to the commands of a batch, in order; empty if one response is for all
  */
 record NodeResponse(
-        URI from, int status, String location, JsonObject json, Optional<Answer> done, List<NodeResponse> each) {
+        URI from, int status, String location, JsonObject json, Optional<Done> done, List<NodeResponse> each) {
     static final int OK = 200;
+    private static final String UNREADABLE_BATCH =
+            "its responses to a batch are unreadable; it may be newer than this client";
     private static final JsonObject NO_JSON = new JsonObject();
 
     /** Enough for 10,000 groups with nine members. */
@@ -82,8 +87,8 @@ record NodeResponse(
     /** Reads a body, which has the responses to a batch, or else text. */
     static NodeResponse of(URI from, int status, String location, String type, ByteBuffer body)
             throws ProtocolException {
-        return status == OK && type.equals(Batch.TYPE)
-                ? new NodeResponse(from, OK, "", NO_JSON, Optional.empty(), Batch.responses(from, body))
+        return status == OK && type.equals(CommandFrames.CONTENT_TYPE)
+                ? new NodeResponse(from, OK, "", NO_JSON, Optional.empty(), ofBatch(from, body))
                 : new NodeResponse(
                         from,
                         status,
@@ -92,37 +97,48 @@ record NodeResponse(
     }
 
     /** Creates the response to a successful command of a batch. */
-    static NodeResponse done(URI from, Answer result) {
+    static NodeResponse done(URI from, Done result) {
         return new NodeResponse(from, OK, "", NO_JSON, Optional.of(result), List.of());
     }
 
-    /** Creates the response to a failed command of a batch. */
-    static NodeResponse problem(URI from, String document) {
-        JsonObject json = Json.object(document).orElse(NO_JSON);
+    /**
+     * Reads the response to each command of a batch.
+     *
+     * @throws ProtocolException if there is no response, or an unreadable one; any of the commands may have been done
+     */
+    static List<NodeResponse> ofBatch(URI from, ByteBuffer body) throws ProtocolException {
+        List<NodeResponse> responses = new ArrayList<>();
+        try {
+            for (ByteBuffer frame : CommandFrames.split(body)) {
+                responses.add(of(from, CommandFrames.readResult(frame)));
+            }
+        } catch (IllegalArgumentException unreadable) {
+            throw (ProtocolException) new ProtocolException(UNREADABLE_BATCH).initCause(unreadable);
+        }
+        if (responses.isEmpty()) {
+            throw new ProtocolException(UNREADABLE_BATCH);
+        }
+        return responses;
+    }
+
+    private static NodeResponse of(URI from, CommandFrames.Result result) {
+        if (result instanceof Done done) {
+            return done(from, done);
+        }
+        ByteBuffer document = ((CommandFrames.Failed) result).document();
+        JsonObject json =
+                Json.object(StandardCharsets.UTF_8.decode(document).toString()).orElse(NO_JSON);
         return new NodeResponse(from, (int) Json.number(json, "status"), "", json);
     }
 
     /** Reads the outcome of a command. Other servers may send {@code success}, too, so the other fields are required. */
-    private static Optional<Answer> done(JsonObject json) {
+    private static Optional<Done> done(JsonObject json) {
         long index = Json.number(json, "index");
         if (!Json.isTrue(json, "success") || !Json.has(json, "result") || index <= 0) {
             return Optional.empty();
         }
         ByteBuffer value = StandardCharsets.UTF_8.encode(Json.string(json, "result"));
-        return Optional.of(new Answer(value, index, Json.number(json, "term"), Json.isTrue(json, "replayed")));
-    }
-
-    /** Returns the outcome of a command that was done. */
-    Answer result() {
-        return done.orElseThrow();
-    }
-
-    /** Returns the outcome of a command of the key-value store, whose results are text. */
-    Applied applied() {
-        Answer result = result();
-        String value =
-                StandardCharsets.UTF_8.decode(result.result().duplicate()).toString();
-        return new Applied(value, result.index(), result.term(), result.replayed());
+        return Optional.of(new Done(value, index, Json.number(json, "term"), Json.isTrue(json, "replayed")));
     }
 
     /** Returns whether it is a success with a field that only nodes send, or the conditions of a transaction failed. */

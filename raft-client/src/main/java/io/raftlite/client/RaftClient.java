@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.tls.TlsFiles;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -121,7 +122,7 @@ public final class RaftClient implements AutoCloseable {
      * {@code GET key} is a linearizable read, and not logged.
      */
     public CompletableFuture<Applied> submit(String command) {
-        return call(() -> StoreRequests.command(command), NodeResponse::applied);
+        return call(() -> StoreRequests.command(command), StoreRequests::applied);
     }
 
     /**
@@ -132,7 +133,7 @@ public final class RaftClient implements AutoCloseable {
      *     ASCII, with spaces only inside
      */
     public CompletableFuture<Applied> submit(String command, String idempotencyKey) {
-        return call(() -> StoreRequests.command(command, idempotencyKey), NodeResponse::applied);
+        return call(() -> StoreRequests.command(command, idempotencyKey), StoreRequests::applied);
     }
 
     /**
@@ -143,7 +144,7 @@ public final class RaftClient implements AutoCloseable {
     @Deprecated
     public CompletableFuture<Applied> submit(byte[] command) {
         Objects.requireNonNull(command, "command");
-        return call(() -> ClientRequest.data(command), NodeResponse::applied);
+        return call(() -> ClientRequest.data(command), StoreRequests::applied);
     }
 
     /**
@@ -154,7 +155,7 @@ public final class RaftClient implements AutoCloseable {
      * RaftClientException.Refused}).
      */
     public CompletableFuture<Answer> submit(ByteBuffer command) {
-        return call(() -> ClientRequest.command(command), NodeResponse::result);
+        return call(() -> ClientRequest.command(command), RaftClient::answer);
     }
 
     /**
@@ -162,7 +163,7 @@ public final class RaftClient implements AutoCloseable {
      * String)}.
      */
     public CompletableFuture<Answer> submit(ByteBuffer command, String idempotencyKey) {
-        return call(() -> StoreRequests.keyed(ClientRequest.single(command), idempotencyKey), NodeResponse::result);
+        return call(() -> StoreRequests.keyed(ClientRequest.single(command), idempotencyKey), RaftClient::answer);
     }
 
     /** Sends a linearizable query to any state machine. */
@@ -172,7 +173,7 @@ public final class RaftClient implements AutoCloseable {
 
     /** Sends a query to any state machine. The bytes are copied. */
     public CompletableFuture<Answer> read(ByteBuffer query, ReadOptions options) {
-        return call(() -> query(query, options), NodeResponse::result);
+        return call(() -> query(query, options), RaftClient::answer);
     }
 
     ClientRequest query(ByteBuffer query, ReadOptions options) {
@@ -197,7 +198,12 @@ public final class RaftClient implements AutoCloseable {
 
     /** Sends a request to any state machine. */
     <T> CompletableFuture<T> callStateMachine(Supplier<ClientRequest> request, Function<Answer, T> done) {
-        return call(request, response -> done.apply(response.result()));
+        return call(request, response -> done.apply(answer(response)));
+    }
+
+    private static Answer answer(NodeResponse response) {
+        CommandFrames.Done done = response.done().orElseThrow();
+        return new Answer(done.bytes(), done.index(), done.term(), done.replayed());
     }
 
     /**
@@ -208,7 +214,7 @@ public final class RaftClient implements AutoCloseable {
      * @param value any text; it is stored unchanged
      */
     public CompletableFuture<Applied> set(String key, String value) {
-        return call(() -> StoreRequests.set(key, value), NodeResponse::applied);
+        return call(() -> StoreRequests.set(key, value), StoreRequests::applied);
     }
 
     /** Removes a key; returns whether it had a value. */
@@ -247,7 +253,7 @@ public final class RaftClient implements AutoCloseable {
     public CompletableFuture<Optional<String>> get(String key, ReadOptions options) {
         return call(
                 () -> ofThisLog(StoreRequests.get(key, options), options),
-                response -> Optional.of(response.applied().result()),
+                response -> Optional.of(StoreRequests.applied(response).result()),
                 StoreRequests::nothing);
     }
 

@@ -1,8 +1,10 @@
 package io.raftlite.client;
 
 import io.raftlite.client.BatchCaller.Call;
+import io.raftlite.protocol.StreamFrames;
 import java.net.ProtocolException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,25 @@ final class SentBatch {
     /** Returns the deadline of the most urgent command. */
     Deadline deadline() {
         return deadline;
+    }
+
+    /** Returns the frame with which a stream sends this batch. */
+    StreamFrames.Request frame(int number) {
+        String incarnation = request.incarnation().map(KnownIncarnation::disks).orElse("");
+        return new StreamFrames.Request(
+                number,
+                route.target,
+                incarnation,
+                ByteBuffer.wrap(request.content().orElseThrow().bytes()));
+    }
+
+    /** Reads the response from a stream, and records its cluster incarnation. */
+    NodeResponse read(StreamFrames.Response frame) throws ProtocolException {
+        if (frame.status() == NodeResponse.OK && !frame.incarnation().isEmpty()) {
+            request.incarnation().ifPresent(own -> own.update(frame.incarnation()));
+            route.caller.incarnation().update(frame.incarnation());
+        }
+        return NodeResponse.of(route.node, frame.status(), frame.location(), frame.type(), frame.body());
     }
 
     /** Records the response or the failure. */

@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.SessionWindow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -15,19 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends writes in a session, so that the cluster recognises repeated ones. Dissertation §6.3 "Implementing linearizable
- * semantics".
- *
- * <p>Each write has a sequence number, and the number up to which all responses have arrived ({@code seen}). The cluster
- * keeps the responses above {@code seen}, 1,024 at most, so the numbers of new writes stay within that window:
- *
- * <pre>
- *   sequence   1 2 3 4 5 6 7 ...          completed: 1 2 3 5     seen = 3
- *              c c c . c . .              in flight: 4 6 7       next = 8, as long as 8 &lt;= 3 + 1,024
- * </pre>
- *
- * <p>A write that has failed also counts as completed: it is never sent again, and the cluster refuses a delayed copy
- * once it has received a higher {@code seen}.
+ * Sends writes in a session, so that the cluster recognises repeated ones. A write waits until the {@link SessionWindow} has a
+ * number for it.
  *
  * <p>The first number is random. The id of a session is its index in the log, and a cluster that has lost the end of its
  * log may give the same id to two clients. If both counted from 1, each would get the responses to the other's commands.
@@ -38,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * it was certainly not applied; otherwise, its outcome is unknown.
  */
 final class SessionWriter extends BoundedSendQueue {
-    static final int WINDOW = 1_024;
     static final int MAX_WAITING = 4_096;
 
     static final String SEEN = "already-seen";
@@ -63,47 +52,25 @@ final class SessionWriter extends BoundedSendQueue {
     /** A write with its number. */
     private record Numbered(Waiting write, OpenSession session, long sequence, ClientRequest request) {}
 
-    /**
-     * An open session. All responses up to {@code seen} have arrived; {@code completed} marks those that arrived above it.
-     */
     private static final class OpenSession {
         private final long id;
         private final KnownIncarnation incarnation;
-        private final boolean[] completed = new boolean[WINDOW];
-        private long seen;
-        private long next;
+        private final SessionWindow window;
         private boolean hasServed;
 
         private OpenSession(long id, KnownIncarnation incarnation) {
             this.id = id;
             this.incarnation = incarnation;
-            this.seen = ThreadLocalRandom.current().nextLong(FIRST_CHOICES) * FIRST_STEP;
-            this.next = seen + 1;
-        }
-
-        private boolean hasFreeSlot() {
-            return next <= seen + WINDOW;
-        }
-
-        private void completed(long sequence) {
-            completed[slot(sequence)] = true;
-            while (completed[slot(seen + 1)]) {
-                seen++;
-                completed[slot(seen)] = false;
-            }
-        }
-
-        private static int slot(long sequence) {
-            return (int) (sequence % WINDOW);
+            this.window = new SessionWindow(id, ThreadLocalRandom.current().nextLong(FIRST_CHOICES) * FIRST_STEP);
         }
 
         private Numbered number(Waiting write) {
-            long sequence = next++;
+            SessionWindow.Position position = window.next();
             return new Numbered(
                     write,
                     this,
-                    sequence,
-                    write.request().inSession(id, sequence, seen).of(incarnation));
+                    position.sequence(),
+                    write.request().inSession(position).of(incarnation));
         }
     }
 
@@ -142,7 +109,7 @@ final class SessionWriter extends BoundedSendQueue {
             isOpening = true;
             return this::open;
         }
-        if (session == null || !session.hasFreeSlot()) {
+        if (session == null || !session.window.hasCapacity()) {
             return null;
         }
         Numbered next = session.number(dequeue());
@@ -207,7 +174,7 @@ final class SessionWriter extends BoundedSendQueue {
         boolean isFirst;
         List<Runnable> steps;
         synchronized (this) {
-            numbered.session.completed(numbered.sequence);
+            numbered.session.window.completed(numbered.sequence);
             numbered.session.hasServed |= failure == null;
             isFirst = isExpired && session == numbered.session;
             if (isFirst) {
@@ -223,7 +190,7 @@ final class SessionWriter extends BoundedSendQueue {
             steps = nextSteps();
         }
         if (isFirst) {
-            expired(numbered.session);
+            expired(numbered.session, numbered.sequence);
         }
         // Send the next requests first, because callbacks of the response may take long.
         steps.forEach(Runnable::run);
@@ -234,8 +201,8 @@ final class SessionWriter extends BoundedSendQueue {
         }
     }
 
-    private void expired(OpenSession old) {
-        logger.warn("session expired, opens another session={} nextSequence={}", old.id, old.next);
+    private void expired(OpenSession old, long sequence) {
+        logger.warn("session expired, opens another session={} sequence={}", old.id, sequence);
         if (!old.hasServed) {
             timer.later(PAUSE.toNanos(), this::open);
         }

@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.text.Json;
 import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.CommandFrames;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -130,8 +131,15 @@ final class StoreRequests {
         return new InvalidCommand(reason + "; nothing was done", "invalid-command", hint);
     }
 
+    /** Returns the outcome of a command that was done. The results of the store are text. */
+    static Applied applied(NodeResponse response) {
+        CommandFrames.Done done = response.done().orElseThrow();
+        String value = StandardCharsets.UTF_8.decode(done.bytes().duplicate()).toString();
+        return new Applied(value, done.index(), done.term(), done.replayed());
+    }
+
     static long number(NodeResponse response) {
-        return Long.parseLong(response.applied().result());
+        return Long.parseLong(applied(response).result());
     }
 
     /** Returns empty if the key has no value; throws any other rejection. */

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.protocol.SessionWindow;
 import java.net.ProtocolException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ class BatchTest {
         byte[] bytes = {(byte) 0xde, (byte) 0xad, (byte) 0xbe, (byte) 0xef};
         ClientRequest batch = ClientRequest.batchOf(List.of(
                 ClientRequest.command("SET x=ä"),
-                ClientRequest.data(bytes).inSession(12, 5, 4),
+                ClientRequest.data(bytes).inSession(new SessionWindow.Position(12, 5, 4)),
                 ClientRequest.command("")));
 
         ByteBuffer frames = ByteBuffer.wrap(batch.content().orElseThrow().bytes());
@@ -50,8 +51,8 @@ class BatchTest {
                 .putLong(2)
                 .put((byte) 'x')
                 .array();
-        assertThat(Batch.responses(NODE, ByteBuffer.wrap(whole)))
-                .extracting(NodeResponse::applied)
+        assertThat(NodeResponse.ofBatch(NODE, ByteBuffer.wrap(whole)))
+                .extracting(StoreRequests::applied)
                 .containsExactly(new Applied("x", 7, 2, true));
 
         for (int length = 0; length < whole.length; length++) {
@@ -66,7 +67,7 @@ class BatchTest {
     }
 
     private static void assertUnreadable(byte[] body) {
-        assertThatThrownBy(() -> Batch.responses(NODE, ByteBuffer.wrap(body)))
+        assertThatThrownBy(() -> NodeResponse.ofBatch(NODE, ByteBuffer.wrap(body)))
                 .as(body.length + " bytes")
                 .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining("unreadable");

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.tls.TlsFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -316,7 +317,8 @@ public final class FakeNode implements AutoCloseable {
 
     /** Reads a body as text, which for a batch has a letter for each byte. */
     private static String read(HttpExchange exchange) throws IOException {
-        boolean isBatch = Batch.TYPE.equals(exchange.getRequestHeaders().getFirst("Content-Type"));
+        boolean isBatch =
+                CommandFrames.CONTENT_TYPE.equals(exchange.getRequestHeaders().getFirst("Content-Type"));
         return new String(
                 exchange.getRequestBody().readAllBytes(),
                 isBatch ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
@@ -354,7 +356,7 @@ public final class FakeNode implements AutoCloseable {
             }
             byte[] bytes = response.bytes();
             if (!response.each().isEmpty()) {
-                exchange.getResponseHeaders().set("Content-Type", Batch.TYPE);
+                exchange.getResponseHeaders().set("Content-Type", CommandFrames.CONTENT_TYPE);
             }
             if (!response.disks().isEmpty()) {
                 exchange.getResponseHeaders().set(INCARNATION, response.disks());

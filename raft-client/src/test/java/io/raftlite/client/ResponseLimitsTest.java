@@ -32,7 +32,7 @@ class ResponseLimitsTest {
             problems.putInt(1).put((byte) 2);
         }
 
-        assertThatThrownBy(() -> Batch.responses(URI.create("http://a:1"), ByteBuffer.wrap(problems.array())))
+        assertThatThrownBy(() -> NodeResponse.ofBatch(URI.create("http://a:1"), ByteBuffer.wrap(problems.array())))
                 .isInstanceOf(ProtocolException.class);
     }
 }

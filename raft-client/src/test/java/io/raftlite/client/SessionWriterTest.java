@@ -12,6 +12,7 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.SessionWindow;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -325,15 +326,15 @@ class SessionWriterTest {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
 
-        List<CompletableFuture<NodeResponse>> responses = IntStream.rangeClosed(1, SessionWriter.WINDOW + 2)
+        List<CompletableFuture<NodeResponse>> responses = IntStream.rangeClosed(1, SessionWindow.SIZE + 2)
                 .mapToObj(n -> writer.send(ClientRequest.command("SET x=" + n)))
                 .toList();
         assertThat(cluster.sequences())
                 .containsExactlyElementsOf(
-                        LongStream.rangeClosed(1, SessionWriter.WINDOW).boxed().toList());
+                        LongStream.rangeClosed(1, SessionWindow.SIZE).boxed().toList());
 
         cluster.response(2);
-        assertThat(cluster.sequences()).hasSize(SessionWriter.WINDOW);
+        assertThat(cluster.sequences()).hasSize(SessionWindow.SIZE);
 
         cluster.response(1);
         assertThat(cluster.sequences()).endsWith(1_025L, 1_026L);
@@ -345,7 +346,7 @@ class SessionWriterTest {
     void writes_beyond_the_queue_are_refused() {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
-        for (int i = 0; i < SessionWriter.WINDOW + SessionWriter.MAX_WAITING; i++) {
+        for (int i = 0; i < SessionWindow.SIZE + SessionWriter.MAX_WAITING; i++) {
             assertThat(writer.send(ClientRequest.command("SET x=1"))).isNotDone();
         }
 
@@ -358,7 +359,7 @@ class SessionWriterTest {
     void a_blocked_caller_resumes_when_half_of_the_queue_is_free() throws Exception {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster, Duration.ofSeconds(20));
-        for (int i = 0; i < SessionWriter.WINDOW + SessionWriter.MAX_WAITING; i++) {
+        for (int i = 0; i < SessionWindow.SIZE + SessionWriter.MAX_WAITING; i++) {
             assertThat(writer.send(ClientRequest.command("SET x=1"))).isNotDone();
         }
         CompletableFuture<CompletableFuture<NodeResponse>> taken = new CompletableFuture<>();
@@ -381,7 +382,7 @@ class SessionWriterTest {
     void a_blocked_caller_hears_that_the_client_is_closed() {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster, Duration.ofSeconds(20));
-        for (int i = 0; i < SessionWriter.WINDOW + SessionWriter.MAX_WAITING; i++) {
+        for (int i = 0; i < SessionWindow.SIZE + SessionWriter.MAX_WAITING; i++) {
             assertThat(writer.send(ClientRequest.command("SET x=1"))).isNotDone();
         }
         CompletableFuture<CompletableFuture<NodeResponse>> taken = new CompletableFuture<>();
@@ -401,7 +402,7 @@ class SessionWriterTest {
         Held cluster = new Held();
         SessionWriter writer = writer(cluster);
         CompletableFuture<NodeResponse> last = new CompletableFuture<>();
-        for (int i = 0; i <= SessionWriter.WINDOW; i++) {
+        for (int i = 0; i <= SessionWindow.SIZE; i++) {
             last = writer.send(ClientRequest.command("SET x=1"));
         }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.http.BatchRoute;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.protocol.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -164,7 +164,7 @@ class RolesTest {
 
     private static HttpResponse<String> send(String client, String method, String target) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(ADDRESS.resolve(target))
-                .header("Content-Type", TAKE_BATCHES.contains(target) ? BatchRoute.CONTENT_TYPE : "application/json")
+                .header("Content-Type", TAKE_BATCHES.contains(target) ? CommandFrames.CONTENT_TYPE : "application/json")
                 .method(
                         method,
                         TAKE_BATCHES.contains(target) ? BodyPublishers.ofByteArray(batch()) : BodyPublishers.noBody())

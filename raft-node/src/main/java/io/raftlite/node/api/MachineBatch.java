@@ -5,7 +5,9 @@ import io.raftlite.node.calls.CallRequest;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.WriteLog;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +16,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** A batch for any state machine, in the format of {@link CommandFrames}: only commands, or only queries. */
 final class MachineBatch extends BatchRequest {
-    private final List<CommandFrames.Framed> commands = new ArrayList<>();
+    private record Framed(ByteBuffer command, Origin origin) {}
+
+    private final List<Framed> commands = new ArrayList<>();
 
     MachineBatch(Gateway gateway, ApiRequest request) {
-        super(gateway, request, new CommandFrames.ResponseFormat());
+        super(gateway, request, new FramedBatchFormat());
         for (ByteBuffer frame : CommandFrames.split(request.body())) {
-            commands.add(CommandFrames.read(frame));
+            CommandFrames.Command command = CommandFrames.readCommand(frame);
+            commands.add(new Framed(command.bytes(), FramedBatchFormat.origin(command)));
         }
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("a batch needs at least one frame");
@@ -27,7 +32,7 @@ final class MachineBatch extends BatchRequest {
     }
 
     CompletableFuture<ApiResponse> submit() {
-        for (CommandFrames.Framed framed : commands) {
+        for (Framed framed : commands) {
             Optional<ApiResponse> tooLarge = gateway.tooLarge(framed.command());
             if (tooLarge.isPresent()) {
                 refuse(tooLarge.get());
@@ -47,7 +52,7 @@ final class MachineBatch extends BatchRequest {
         return !gateway.budgets().fitsBatch(commands.size())
                 ? overloaded()
                 : gateway.query(request, reader -> {
-                    for (CommandFrames.Framed query : commands) {
+                    for (Framed query : commands) {
                         var unused = BatchResults.relay(reader.apply(query.command()), add(BatchResults.REFUSE_QUERY));
                     }
                     return response();

@@ -5,6 +5,7 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.WriteLog;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
+import io.raftlite.protocol.SessionWindow;
 import io.raftlite.replica.Applied;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ final class CallQueue implements AutoCloseable {
     private final Set<PendingCall> open = new LinkedHashSet<>();
     private final TreeMap<Long, PendingCall> waiting = new TreeMap<>();
     private long last;
-    private @Nullable CommandSession session;
+    private @Nullable SessionWindow session;
     /** When a response last showed that the cluster knows the session. */
     private long sessionConfirmedNanos;
     /** The command in flight that finds out whether an idle session has expired. */
@@ -239,7 +240,7 @@ final class CallQueue implements AutoCloseable {
      * and a later command with an idempotency key would have been applied before it.
      */
     private boolean isReady(PendingCall pending) {
-        CommandSession current = session;
+        SessionWindow current = session;
         if (probe != null) {
             return false;
         }
@@ -412,7 +413,7 @@ final class CallQueue implements AutoCloseable {
             synchronized (this) {
                 isOpening = false;
                 if (opened != null) {
-                    session = new CommandSession(opened.index());
+                    session = new SessionWindow(opened.index(), 0);
                     sessionConfirmedNanos = context.nanoTime();
                 } else if (!(reason instanceof RaftException.NotLeader)
                         && !(reason instanceof RaftException.OutcomeUnknown)) {

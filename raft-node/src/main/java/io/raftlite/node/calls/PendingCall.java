@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
+import io.raftlite.protocol.SessionWindow;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.util.List;
@@ -28,7 +29,7 @@ final class PendingCall {
     private long deadlineNanos;
     private final CompletableFuture<Applied> result;
     private Call call;
-    private @Nullable CommandSession session;
+    private @Nullable SessionWindow session;
     private boolean isTried;
     private boolean isExtended;
     private boolean isOver;
@@ -87,7 +88,7 @@ final class PendingCall {
 
     /** Returns the session that has given this command its sequence number, if any. */
     @Nullable
-    CommandSession session() {
+    SessionWindow session() {
         return session;
     }
 
@@ -96,9 +97,11 @@ final class PendingCall {
         return isOnce && session == null;
     }
 
-    void number(CommandSession by) {
+    void number(SessionWindow by) {
         session = by;
-        call = new Call.Submit(((Call.Submit) call).command(), by.number());
+        SessionWindow.Position at = by.next();
+        call = new Call.Submit(
+                ((Call.Submit) call).command(), new Origin.InSession(at.session(), at.sequence(), at.seen()));
     }
 
     boolean isOver() {
@@ -111,7 +114,7 @@ final class PendingCall {
         if (session != null
                 && call instanceof Call.Submit submit
                 && submit.origin() instanceof Origin.InSession number) {
-            session.completed(number);
+            session.completed(number.sequence());
         }
     }
 

@@ -1,6 +1,8 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.StreamFrames;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -10,7 +12,6 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -27,25 +28,16 @@ import org.xnio.channels.StreamSourceChannel;
 /**
  * An upgraded connection on which a client sends batches for any group of this node. A batch costs a fraction of an HTTP
  * request, and those of many groups share one read. Responses come in the order of their completion, so a slow group delays no
- * other. A text is a u16 length, then UTF-8:
- *
- * <pre>
- *   u32       length of what follows in this frame
- *   request   u32 number, text path and query, text X-Raft-Life, the body
- *   response  u32 number, u16 status, text X-Raft-Life, text Location, text Content-Type, the body
- * </pre>
+ * other. {@link StreamFrames} has the format.
  *
  * <p>Status 421 declines a batch; see {@link BatchRoute}. Only the connection's I/O thread uses this object.
  */
 public final class BatchConnection {
     private static final Logger logger = LoggerFactory.getLogger(ApiDispatcher.class);
 
-    public static final String PATH = "/api/v1/batches";
-    private static final String PROTOCOL = "raft-lite-batches";
-    private static final ApiResponse DECLINED = new ApiResponse(421, "", Map.of(), ByteBuffer.allocate(0));
+    private static final ApiResponse DECLINED =
+            new ApiResponse(StreamFrames.DECLINED, "", Map.of(), ByteBuffer.allocate(0));
 
-    private static final int HEAD_BYTES = 2 * Integer.BYTES;
-    private static final int MAX_FRAME_BYTES = 256 << 10;
     private static final int MAX_ROUTES = 4_096;
     private static final int MAX_TARGET_CHARACTERS = 512;
 
@@ -73,7 +65,7 @@ public final class BatchConnection {
     /** Caches routes by path and query. Each check clears it, so that it keeps no stopped group in memory. */
     private final Map<String, BatchRoute> found = new HashMap<>();
 
-    private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
+    private final ByteBuffer head = ByteBuffer.allocate(StreamFrames.HEAD_BYTES);
 
     /** The rest of the current frame; null while it is skipped for lack of memory. */
     private @Nullable ByteBuffer frame;
@@ -111,7 +103,7 @@ public final class BatchConnection {
                 next.handleRequest(exchange);
                 return;
             }
-            exchange.upgradeChannel(PROTOCOL, (connection, opening) -> {
+            exchange.upgradeChannel(StreamFrames.PROTOCOL, (connection, opening) -> {
                 // Undertow also upgrades a connection that was reset meanwhile, whose close listeners have run already.
                 if (connection.isOpen()) {
                     new BatchConnection(connection, opening, routes, budgets).start();
@@ -122,8 +114,8 @@ public final class BatchConnection {
     }
 
     private static boolean isAsked(HttpServerExchange exchange) {
-        return PROTOCOL.equals(exchange.getRequestHeaders().getFirst(Headers.UPGRADE))
-                && exchange.getRelativePath().equals(PATH)
+        return StreamFrames.PROTOCOL.equals(exchange.getRequestHeaders().getFirst(Headers.UPGRADE))
+                && exchange.getRelativePath().equals(StreamFrames.PATH)
                 && exchange.getRequestMethod().equals(Methods.GET)
                 && exchange.getProtocol().equals(Protocols.HTTP_1_1)
                 // A stopping node has turned keep-alive off.
@@ -137,9 +129,9 @@ public final class BatchConnection {
 
     /** Offers a stream in the response to a batch. A proxy drops this header, so its clients keep sending requests. */
     public static void offer(HttpServerExchange exchange) {
-        if (BatchRoute.CONTENT_TYPE.equals(exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE))
+        if (CommandFrames.CONTENT_TYPE.equals(exchange.getRequestHeaders().getFirst(Headers.CONTENT_TYPE))
                 && exchange.getProtocol().equals(Protocols.HTTP_1_1)) {
-            exchange.getResponseHeaders().put(Headers.UPGRADE, PROTOCOL);
+            exchange.getResponseHeaders().put(Headers.UPGRADE, StreamFrames.PROTOCOL);
         }
     }
 
@@ -201,9 +193,9 @@ public final class BatchConnection {
             int number = head.clear().getInt(Integer.BYTES);
             frame = null;
             wasIncomplete = false;
-            memory.release(MAX_FRAME_BYTES);
+            memory.release(StreamFrames.MAX_REQUEST_BYTES);
             responses.expect();
-            if (whole == null || responses.lacksMemory() || !execute(number, whole.flip())) {
+            if (whole == null || responses.lacksMemory() || !execute(StreamFrames.Request.read(number, whole.flip()))) {
                 responses.send(number, DECLINED, "");
             }
         }
@@ -217,7 +209,7 @@ public final class BatchConnection {
     }
 
     private void begin(int length) throws ProtocolException {
-        if (length < Integer.BYTES || length > MAX_FRAME_BYTES) {
+        if (length < Integer.BYTES || length > StreamFrames.MAX_REQUEST_BYTES) {
             throw new ProtocolException("a frame has " + length + " bytes");
         }
         missingBytes = length - Integer.BYTES;
@@ -225,9 +217,9 @@ public final class BatchConnection {
         frame = fits ? ByteBuffer.allocate(missingBytes) : null;
     }
 
-    private boolean execute(int number, ByteBuffer request) {
-        String target = text(request);
-        String incarnation = text(request);
+    private boolean execute(StreamFrames.Request request) {
+        int number = request.number();
+        String target = request.target();
         BatchRoute route = found.get(target);
         if (route == null && target.length() <= MAX_TARGET_CHARACTERS) {
             route = routes.apply(opening, target).orElse(null);
@@ -237,17 +229,13 @@ public final class BatchConnection {
         }
         if (route != null
                 && route.execute(
-                        incarnation, request.slice(), (response, own) -> responses.send(number, response, own))) {
+                        request.incarnation(),
+                        request.body(),
+                        (response, own) -> responses.send(number, response, own))) {
             return true;
         }
         // The group may be started again, or the token may get other permissions.
         found.remove(target);
         return false;
-    }
-
-    private static String text(ByteBuffer in) {
-        byte[] text = new byte[Short.toUnsignedInt(in.getShort())];
-        in.get(text);
-        return new String(text, StandardCharsets.UTF_8);
     }
 }

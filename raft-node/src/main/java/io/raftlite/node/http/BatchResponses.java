@@ -1,10 +1,10 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
+import io.raftlite.protocol.StreamFrames;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 import org.xnio.conduits.ConduitStreamSinkChannel;
@@ -79,24 +79,22 @@ final class BatchResponses implements IdleConnectionCloser.Upgraded {
     }
 
     private void append(int number, ApiResponse response, String incarnation) {
-        byte[] cluster = incarnation.getBytes(StandardCharsets.UTF_8);
-        byte[] location =
-                response.headers().getOrDefault(Headers.LOCATION_STRING, "").getBytes(StandardCharsets.UTF_8);
-        byte[] type = response.contentType().getBytes(StandardCharsets.UTF_8);
-        int length = Integer.BYTES + 4 * Short.BYTES + cluster.length + location.length + type.length;
-        length += response.body().remaining();
-        if (out.remaining() < Integer.BYTES + length) {
+        String location = response.headers().getOrDefault(Headers.LOCATION_STRING, "");
+        new StreamFrames.Response(
+                        number, response.status(), incarnation, location, response.contentType(), response.body())
+                .appendTo(this::withCapacity);
+    }
+
+    /** Returns the buffer, after replacing it by a larger one if it cannot take so many more bytes. */
+    private ByteBuffer withCapacity(int more) {
+        if (out.remaining() < more) {
             int waiting = out.position() - start;
-            int capacity = Math.max(KEPT_BYTES, waiting + Math.max(waiting / 2, Integer.BYTES + length));
+            int capacity = Math.max(KEPT_BYTES, waiting + Math.max(waiting / 2, more));
             memory.charge(capacity - out.capacity());
             out = ByteBuffer.allocate(capacity).put(out.array(), start, waiting);
             start = 0;
         }
-        out.putInt(length).putInt(number).putShort((short) response.status());
-        out.putShort((short) cluster.length).put(cluster);
-        out.putShort((short) location.length).put(location);
-        out.putShort((short) type.length).put(type);
-        out.put(response.body().duplicate());
+        return out;
     }
 
     /** Returns false if the socket takes no more now, or is broken. */

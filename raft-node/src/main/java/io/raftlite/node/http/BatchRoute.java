@@ -2,6 +2,7 @@ package io.raftlite.node.http;
 
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.protocol.CommandFrames;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +18,6 @@ import org.slf4j.LoggerFactory;
  * and logged in one place.
  */
 public final class BatchRoute {
-    /** The content type of the frames of commands. */
-    public static final String CONTENT_TYPE = "application/vnd.raft-lite.batch";
-
     private static final Logger logger = LoggerFactory.getLogger(ApiDispatcher.class);
     private static final Set<String> PATHS =
             Set.of("/api/v1/submit-batch", "/api/v1/machine/submit", "/api/v1/machine/read");
@@ -113,7 +111,7 @@ public final class BatchRoute {
                 query.values(),
                 body,
                 Optional.empty(),
-                CONTENT_TYPE,
+                CommandFrames.CONTENT_TYPE,
                 "",
                 EtagCondition.NONE,
                 "",

@@ -2,10 +2,10 @@ package io.raftlite.node.store;
 
 import com.google.gson.stream.JsonWriter;
 import io.raftlite.node.api.BatchRequest;
-import io.raftlite.node.api.CommandFrames;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.TextWriter;
 import io.raftlite.node.threads.Lazy;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@ package io.raftlite.node.store;
 
 import io.raftlite.node.api.BatchRequest;
 import io.raftlite.node.api.BatchResults;
-import io.raftlite.node.api.CommandFrames;
+import io.raftlite.node.api.FramedBatchFormat;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallRequest;
@@ -12,6 +12,7 @@ import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -44,7 +45,7 @@ final class SubmitBatch extends BatchRequest {
         super(
                 gateway,
                 request,
-                isFrames(request) ? new CommandFrames.ResponseFormat() : new NdjsonBatchFormat(writes::leaderName));
+                isFrames(request) ? new FramedBatchFormat() : new NdjsonBatchFormat(writes::leaderName));
         this.handlers = handlers;
         this.writes = writes;
         this.isFrames = isFrames(request);

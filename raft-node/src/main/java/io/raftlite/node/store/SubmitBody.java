@@ -1,12 +1,13 @@
 package io.raftlite.node.store;
 
-import io.raftlite.node.api.CommandFrames;
+import io.raftlite.node.api.FramedBatchFormat;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Load;
+import io.raftlite.protocol.CommandFrames;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,8 @@ record SubmitBody(ByteBuffer data, Origin origin) {
             "seen", JsonBody.Kind.NUMBER);
 
     static SubmitBody ofFrame(ByteBuffer frame) {
-        CommandFrames.Framed framed = CommandFrames.read(frame);
-        return new SubmitBody(framed.command(), framed.origin());
+        CommandFrames.Command command = CommandFrames.readCommand(frame);
+        return new SubmitBody(command.bytes(), FramedBatchFormat.origin(command));
     }
 
     /** Returns the command, if it is a query. */

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.protocol.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.net.URI;

@@ -10,6 +10,7 @@ import io.raftlite.RaftException.OutcomeUnknown;
 import io.raftlite.RaftException.Overloaded;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.node.calls.FakeCallContext.Request;
+import io.raftlite.protocol.SessionWindow;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -428,10 +429,10 @@ class CallsTest {
     void a_session_has_no_more_commands_in_flight_than_the_cluster_keeps_results_for() {
         openSession(SELF);
         List<Request> inFlight = new ArrayList<>();
-        for (int i = 0; i < CommandSession.WINDOW + 1; i++) {
+        for (int i = 0; i < SessionWindow.SIZE + 1; i++) {
             send("x");
         }
-        for (int i = 0; i < CommandSession.WINDOW; i++) {
+        for (int i = 0; i < SessionWindow.SIZE; i++) {
             inFlight.add(context.next());
         }
         assertThat(context.isQuiet()).isTrue();

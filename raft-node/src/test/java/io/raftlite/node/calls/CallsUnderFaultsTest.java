@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.node.calls.FakeCallContext.Request;
+import io.raftlite.protocol.SessionWindow;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
@@ -64,7 +65,7 @@ class CallsUnderFaultsTest {
         }
         Long before = session.results.get(position.sequence());
         if (before == null) {
-            assertThat(session.results.size()).isLessThan(CommandSession.WINDOW);
+            assertThat(session.results.size()).isLessThan(SessionWindow.SIZE);
             assertThat(applied.put(submit.command().getLong(0), index))
                     .as("applied before")
                     .isNull();

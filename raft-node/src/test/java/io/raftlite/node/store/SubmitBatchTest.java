@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.raftlite.node.api.BatchResults;
-import io.raftlite.node.api.CommandFrames;
+import io.raftlite.protocol.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;

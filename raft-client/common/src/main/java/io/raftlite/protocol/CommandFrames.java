@@ -1,0 +1,167 @@
+package io.raftlite.protocol;
+
+import io.raftlite.protocol.SessionWindow.Position;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The binary format of a batch: the body of {@code /api/v1/submit-batch}, {@code /api/v1/machine/submit} and {@code
+ * /api/v1/machine/read}. A request has a frame for each command or query, and its response a frame for each result, in the same
+ * order. All numbers are big-endian:
+ *
+ * <pre>
+ *   u32      length of what follows in this frame
+ *   command  u8 0, or 1 for one in a session: then u64 session, u64 sequence, u64 seen
+ *            the command's bytes
+ *   result   u8 0, or 1 for a repeated command with its first result: then u64 index, u64 term, the result's bytes
+ *            u8 2: then the document of a problem
+ * </pre>
+ */
+public final class CommandFrames {
+    public static final String CONTENT_TYPE = "application/vnd.raft-lite.batch";
+    public static final int MAX_COMMANDS = 1_024;
+
+    private static final byte ALONE = 0;
+    private static final byte IN_SESSION = 1;
+    private static final byte DONE = 0;
+    private static final byte REPLAYED = 1;
+    private static final byte PROBLEM = 2;
+
+    /** The length and the kind of a frame. */
+    private static final int HEAD_BYTES = Integer.BYTES + 1;
+
+    private static final int SESSION_BYTES = 3 * Long.BYTES;
+
+    /** A command or a query, and its position if it is in a session. */
+    public record Command(ByteBuffer bytes, Optional<Position> position) {}
+
+    /** How a command has ended. */
+    public sealed interface Result {}
+
+    /**
+     * The result of the state machine.
+     *
+     * @param replayed whether an earlier attempt had applied the command, and this is the stored result
+     */
+    public record Done(ByteBuffer bytes, long index, long term, boolean replayed) implements Result {}
+
+    /** The problem document of a command that has failed. */
+    public record Failed(ByteBuffer document) implements Result {}
+
+    private CommandFrames() {}
+
+    /** Returns the frame of a command without a session. It does not change the buffer's position. */
+    public static byte[] command(ByteBuffer command) {
+        byte[] frame = new byte[HEAD_BYTES + command.remaining()];
+        ByteBuffer.wrap(frame).putInt(frame.length - Integer.BYTES).put(ALONE).put(command.duplicate());
+        return frame;
+    }
+
+    /** Adds a position to a frame that {@link #command} has returned. */
+    public static byte[] inSession(byte[] alone, Position position) {
+        byte[] frame = new byte[alone.length + SESSION_BYTES];
+        ByteBuffer out =
+                ByteBuffer.wrap(frame).putInt(frame.length - Integer.BYTES).put(IN_SESSION);
+        out.putLong(position.session()).putLong(position.sequence()).putLong(position.seen());
+        out.put(alone, HEAD_BYTES, alone.length - HEAD_BYTES);
+        return frame;
+    }
+
+    /** Appends the frame of a result to {@code out}, or to a larger copy of it, and returns the buffer that has the frame. */
+    public static ByteBuffer append(ByteBuffer out, Result result) {
+        if (result instanceof Done done) {
+            return frame(out, done.replayed ? REPLAYED : DONE, 2 * Long.BYTES + done.bytes.remaining())
+                    .putLong(done.index)
+                    .putLong(done.term)
+                    .put(done.bytes.duplicate());
+        }
+        ByteBuffer document = ((Failed) result).document;
+        return frame(out, PROBLEM, document.remaining()).put(document.duplicate());
+    }
+
+    private static ByteBuffer frame(ByteBuffer out, byte kind, int contentBytes) {
+        return withCapacity(out, HEAD_BYTES + contentBytes)
+                .putInt(1 + contentBytes)
+                .put(kind);
+    }
+
+    /** Returns {@code out} if it can take so many more bytes, and else a larger copy of it. */
+    static ByteBuffer withCapacity(ByteBuffer out, int more) {
+        return out.remaining() >= more
+                ? out
+                : ByteBuffer.allocate(2 * out.position() + more).put(out.flip());
+    }
+
+    /**
+     * Splits a batch, or the response to one, into its frames. They share its bytes.
+     *
+     * @throws IllegalArgumentException if a length is invalid, or there are too many frames
+     */
+    public static List<ByteBuffer> split(ByteBuffer batch) {
+        List<ByteBuffer> frames = new ArrayList<>();
+        ByteBuffer rest = batch.duplicate();
+        while (rest.hasRemaining()) {
+            int length = rest.remaining() < Integer.BYTES ? -1 : rest.getInt();
+            if (length < 1 || length > rest.remaining()) {
+                throw new IllegalArgumentException("frame " + (frames.size() + 1)
+                        + " of the batch is incomplete or has an invalid length: " + length + " with "
+                        + rest.remaining() + " bytes left");
+            }
+            add(rest.slice(rest.position(), length), frames);
+            rest.position(rest.position() + length);
+        }
+        return frames;
+    }
+
+    /** Adds a command, and refuses it if there are too many, before the rest is read. */
+    public static void add(ByteBuffer command, List<ByteBuffer> commands) {
+        if (commands.size() == MAX_COMMANDS) {
+            throw new IllegalArgumentException(
+                    "a batch has at most " + MAX_COMMANDS + " commands, and this one has more");
+        }
+        commands.add(command);
+    }
+
+    /**
+     * Parses the frame of a command.
+     *
+     * @throws IllegalArgumentException saying what is wrong with it
+     */
+    public static Command readCommand(ByteBuffer frame) {
+        ByteBuffer rest = frame.duplicate();
+        byte kind = rest.get();
+        if (kind == ALONE) {
+            return new Command(rest.slice(), Optional.empty());
+        }
+        if (kind != IN_SESSION || rest.remaining() < SESSION_BYTES) {
+            throw unreadable(kind);
+        }
+        Position position = new Position(rest.getLong(), rest.getLong(), rest.getLong());
+        return new Command(rest.slice(), Optional.of(position));
+    }
+
+    /**
+     * Parses the frame of a result. The bytes of a {@link Done} are a copy, so that they do not keep the whole batch in memory.
+     *
+     * @throws IllegalArgumentException saying what is wrong with it
+     */
+    public static Result readResult(ByteBuffer frame) {
+        ByteBuffer rest = frame.duplicate();
+        byte kind = rest.get();
+        if (kind == PROBLEM) {
+            return new Failed(rest.slice());
+        }
+        if ((kind != DONE && kind != REPLAYED) || rest.remaining() < 2 * Long.BYTES) {
+            throw unreadable(kind);
+        }
+        long index = rest.getLong();
+        long term = rest.getLong();
+        return new Done(ByteBuffer.allocate(rest.remaining()).put(rest).flip(), index, term, kind == REPLAYED);
+    }
+
+    private static IllegalArgumentException unreadable(byte kind) {
+        return new IllegalArgumentException("the frame has the unknown kind " + kind + ", or is incomplete");
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftlite.node.api;
+
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
+import java.nio.ByteBuffer;
+
+/** Builds the response to a batch of {@link CommandFrames}, with a frame for each result. */
+public final class FramedBatchFormat implements BatchRequest.Format {
+    private ByteBuffer out = ByteBuffer.allocate(ApiResponse.TYPICAL_CHARACTERS);
+
+    /**
+     * Returns the origin of a command. It is never an idempotency key, for which the frames have no field.
+     *
+     * @throws IllegalArgumentException if its numbers are invalid
+     */
+    public static Origin origin(CommandFrames.Command command) {
+        return command.position()
+                .<Origin>map(at -> new Origin.InSession(at.session(), at.sequence(), at.seen()))
+                .orElseGet(Origin.Anonymous::new);
+    }
+
+    @Override
+    public String contentType() {
+        return CommandFrames.CONTENT_TYPE;
+    }
+
+    @Override
+    public void done(ByteBuffer result, Applied applied) {
+        out = CommandFrames.append(
+                out, new CommandFrames.Done(result, applied.index(), applied.term(), applied.replayed()));
+    }
+
+    @Override
+    public void problem(ApiResponse problem) {
+        out = CommandFrames.append(out, new CommandFrames.Failed(problem.body()));
+    }
+
+    @Override
+    public int size() {
+        return out.position();
+    }
+
+    @Override
+    public ByteBuffer body() {
+        return out.flip();
+    }
+}
