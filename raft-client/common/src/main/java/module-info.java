@@ -3,6 +3,7 @@
 @SuppressWarnings("module")
 module io.raftlite.common {
     requires transitive com.google.gson;
+    requires org.slf4j;
     requires static org.jspecify;
 
     exports io.raftlite.common to

@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
+import io.raftlite.common.Timer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -105,13 +106,13 @@ final class BugReportWriter {
             URI url = Endpoint.group(node.port(), group);
             status = status.thenApplyAsync(
                     previous -> deadline.isOver() ? late() : get(url, "/api/v1/status"), cluster.caller()::execute);
-            pages.put("status/" + group + ".json", ClientTimer.within(cluster.timeout(), status.copy(), late()));
+            pages.put("status/" + group + ".json", Timer.OF_CLIENTS.within(cluster.timeout(), status.copy(), late()));
         }
         return new NodePages(node.name(), "", pages);
     }
 
     private CompletableFuture<Page> begin(URI node, String path) {
-        return ClientTimer.within(
+        return Timer.OF_CLIENTS.within(
                 cluster.timeout(),
                 CompletableFuture.supplyAsync(() -> get(node, path), cluster.caller()::execute),
                 late());

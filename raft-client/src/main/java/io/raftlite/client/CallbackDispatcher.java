@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.common.Timer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -86,7 +87,7 @@ final class CallbackDispatcher {
     }
 
     private void scheduleCheck() {
-        ClientTimer.after(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::check);
+        Timer.OF_CLIENTS.after(TimeUnit.MILLISECONDS.toNanos(pauseMillis), this::check);
     }
 
     private void check() {

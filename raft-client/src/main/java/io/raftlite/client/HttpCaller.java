@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.common.Durations;
 import io.raftlite.common.ShortCacheDns;
+import io.raftlite.common.Timer;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
 import io.raftlite.protocol.StreamFrames;
@@ -350,14 +351,14 @@ final class HttpCaller implements AutoCloseable {
             if (threads.isShutdown()) {
                 task.run();
             } else {
-                ClientTimer.after(THREAD_PAUSE.toNanos(), () -> execute(task));
+                Timer.OF_CLIENTS.after(THREAD_PAUSE.toNanos(), () -> execute(task));
             }
         }
     }
 
     /** Runs a task on a thread of this caller after a pause. */
     void later(long pauseNanos, Runnable task) {
-        ClientTimer.after(pauseNanos, () -> execute(task));
+        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task));
     }
 
     BatchStreams streams() {

@@ -8,6 +8,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Timer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
@@ -156,7 +157,8 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
                 }
                 lastIndex = now.index();
             }
-            ClientTimer.within(Duration.ofMillis(PAUSE_MILLIS), new CompletableFuture<Void>(), null)
+            Timer.OF_CLIENTS
+                    .within(Duration.ofMillis(PAUSE_MILLIS), new CompletableFuture<Void>(), null)
                     .join();
         }
     }

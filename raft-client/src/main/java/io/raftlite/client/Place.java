@@ -5,6 +5,7 @@ import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
@@ -203,7 +204,7 @@ public final class Place implements AutoCloseable {
     /** Like {@link #close}, but returns at once. The future completes when that method would return. */
     public CompletableFuture<?> closeAsync() {
         leave(new Unavailable("the place was released before it was the first", "place-left", "take another place"));
-        return ClientTimer.within(cluster.timeout(), left, null);
+        return Timer.OF_CLIENTS.within(cluster.timeout(), left, null);
     }
 
     private void leave(RaftClientException reason) {

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.common.Timer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,7 @@ final class WatchRegistry {
         Watch watch = add(range, after, listener);
         try {
             if (!ClientFutures.await(
-                    ClientTimer.within(cluster.timeout(), watch.feed().responded(), false))) {
+                    Timer.OF_CLIENTS.within(cluster.timeout(), watch.feed().responded(), false))) {
                 throw watch.feed().reason();
             }
             // The initial read takes as long as the keys and the listener need. Each request has its own timeout.

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -330,7 +331,8 @@ class WatchTest {
                 .endpoints(List.of(node.url()))
                 .timeout(timeout)
                 .build()) {
-            Watch watch = hasty.watchPrefix("", 0, change -> ClientTimer.within(timeout, new CompletableFuture<>(), "")
+            Watch watch = hasty.watchPrefix("", 0, change -> Timer.OF_CLIENTS
+                    .within(timeout, new CompletableFuture<>(), "")
                     .join());
 
             assertThat(watch.index()).isEqualTo(5);

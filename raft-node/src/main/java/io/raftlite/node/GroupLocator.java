@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.Member;
 import io.raftlite.Status;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
@@ -164,7 +164,8 @@ final class GroupLocator {
                         own -> own.state().group(group).isEmpty())
                 .map(own -> own.read().handle((state, failure) -> failure == null))
                 .orElseGet(() -> completedFuture(true));
-        return SharedTimer.completeAfter(READ_TIMEOUT, isCurrent, () -> false, host.background())
+        return Timer.OF_NODES
+                .completeAfter(READ_TIMEOUT, isCurrent, () -> false, host.background())
                 .thenApplyAsync(current -> missing(group, current, pages), host.background())
                 .exceptionally(failure -> Problem.NODE_STOPPING.response("the node is about to stop", pages));
     }

@@ -4,7 +4,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.CallException;
 import io.raftlite.http.CallHandler;
@@ -326,7 +326,7 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     @Override
     public void later(Duration pause, Runnable task) {
-        SharedTimer.after(pause, engine.background(), task);
+        Timer.OF_NODES.after(pause, engine.background(), task);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.raftlite.node;
 
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.calls.FutureCompleter;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
@@ -48,7 +48,7 @@ final class ReadinessWaiter {
                                 caughtUp.run();
                                 ready.complete(null);
                             } else {
-                                SharedTimer.after(PAUSE, engine.background(), this::check);
+                                Timer.OF_NODES.after(PAUSE, engine.background(), this::check);
                             }
                         },
                         // Callbacks may block, which the thread of the state machine must not.

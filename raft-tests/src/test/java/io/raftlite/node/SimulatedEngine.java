@@ -9,7 +9,7 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.Status;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.CallException;
 import io.raftlite.http.Callee;
@@ -285,6 +285,6 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
 
     @Override
     public void later(Duration pause, Runnable task) {
-        SharedTimer.after(pause, background, task);
+        Timer.OF_NODES.after(pause, background, task);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.Timer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

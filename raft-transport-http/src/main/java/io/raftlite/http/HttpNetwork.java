@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.Timer;
 import io.raftlite.http.codec.WireHeaders;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,7 @@ final class HttpNetwork implements Network, AutoCloseable {
     private static final long CLOSE_SECONDS = 2;
 
     private final String name;
-    private final Timer timer = new Timer();
+    private final Timer timer = new Timer("raft-http-timer");
     private final ExecutorService threads;
     private final OkHttpClient http;
 

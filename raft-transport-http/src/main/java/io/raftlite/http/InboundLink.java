@@ -1,6 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.Message;
+import io.raftlite.common.Timer;
 import io.raftlite.http.codec.Frame;
 import io.raftlite.http.codec.FrameWriter;
 import io.raftlite.http.codec.HeaderLines;

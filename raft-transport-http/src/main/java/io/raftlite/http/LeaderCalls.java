@@ -1,6 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.NodeId;
+import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +18,8 @@ import okhttp3.Call;
 public final class LeaderCalls {
     private final Function<NodeId, CompletableFuture<Boolean>> watch;
     private final Duration grace;
-    private volatile BiConsumer<Long, Runnable> timer = (nanos, task) -> new Timer().after(nanos, task);
+    private volatile BiConsumer<Long, Runnable> timer =
+            (nanos, task) -> new Timer("raft-http-timer").after(nanos, task);
 
     /** For each monitored node, its calls in flight and the callbacks that cancel them. Guarded by itself. */
     private final Map<NodeId, Map<Object, Runnable>> open = new HashMap<>();

@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.Timer;
 import io.raftlite.http.codec.Frame;
 import io.raftlite.http.codec.FrameWriter;
 import io.raftlite.http.codec.LinkFrame;

@@ -2,7 +2,7 @@ package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.state.NodeDatabase;
@@ -145,7 +145,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
             } catch (IOException | RuntimeException failure) {
                 // Delete the partial copy at once, because the disk may be full. The failed export stays in the map for
                 // a while, so that the peer gives up, and does not cause one copy after the other.
-                SharedTimer.after(KEEP, background, () -> {
+                Timer.OF_NODES.after(KEEP, background, () -> {
                     synchronized (exports) {
                         exports.remove(last, this);
                     }
@@ -181,7 +181,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
                     return;
                 }
             }
-            SharedTimer.after(KEEP, background, () -> expire(use, 0));
+            Timer.OF_NODES.after(KEEP, background, () -> expire(use, 0));
         }
 
         /** Returns whether the leader still waits for a peer to install this copy, and the disk can spare its space. */
@@ -201,7 +201,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
                     return;
                 }
                 if (mayStay && exports.containsValue(this)) {
-                    SharedTimer.after(KEEP, background, () -> expire(use, extensions + 1));
+                    Timer.OF_NODES.after(KEEP, background, () -> expire(use, extensions + 1));
                     return;
                 }
                 exports.remove(last, this);

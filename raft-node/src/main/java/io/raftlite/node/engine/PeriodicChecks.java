@@ -1,6 +1,6 @@
 package io.raftlite.node.engine;
 
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.threads.SerialTask;
 import java.time.Duration;
 import java.util.Iterator;
@@ -23,7 +23,7 @@ public final class PeriodicChecks implements AutoCloseable {
 
     public PeriodicChecks(Executor background) {
         this.background = background;
-        this.timer = SharedTimer.every(
+        this.timer = Timer.OF_NODES.every(
                 Duration.ofSeconds(1), new SerialTask("a periodic check", background, this::test)::wake);
     }
 

@@ -1,7 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Status;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -102,7 +102,8 @@ public final class StatusMonitor {
         if (added.isMet(now)) {
             change.complete(now);
         }
-        return SharedTimer.completeAfter(limit, change, () -> status, background)
+        return Timer.OF_NODES
+                .completeAfter(limit, change, () -> status, background)
                 .thenApply(newer -> {
                     synchronized (waiting) {
                         waiting.remove(added);

@@ -1,7 +1,7 @@
 package io.raftlite.node.state;
 
 import io.raftlite.RaftException;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.DurableStateMachine.View;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ public final class DatabaseQueries {
 
     /** Queues a query; {@code confirmed} is the result of an empty read with its consistency. */
     public void run(ByteBuffer query, Applied confirmed, CompletableFuture<Applied> result) {
-        Future<?> expiry = SharedTimer.schedule(
+        Future<?> expiry = Timer.OF_NODES.schedule(
                 TIMEOUT,
                 () -> background.execute(() -> result.completeExceptionally(
                         new RaftException.OutcomeUnknown("the query took more than " + TIMEOUT.toSeconds() + " s"))));

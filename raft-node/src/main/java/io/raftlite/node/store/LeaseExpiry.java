@@ -1,6 +1,6 @@
 package io.raftlite.node.store;
 
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.Leadership;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.replica.Applied;
@@ -79,7 +79,7 @@ final class LeaseExpiry {
                 if (isDue() && last.isDone()) {
                     last = leadership.submit(ADVANCE_TIME);
                 }
-                var unused = SharedTimer.schedule(SharedTimer.aligned(PAUSE), () -> check(leadership));
+                var unused = Timer.OF_NODES.schedule(Timer.aligned(PAUSE), () -> check(leadership));
                 isPlanned = true;
             }
         } finally {

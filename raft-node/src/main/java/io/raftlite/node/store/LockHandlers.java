@@ -3,7 +3,7 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.common.Durations;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -198,7 +198,8 @@ final class LockHandlers {
             return completedFuture(response(waiter, reply.version()));
         }
         CompletableFuture<Void> gone = watches.whenDeleted(reply.text(), applied.index());
-        return SharedTimer.completeAfter(
+        return Timer.OF_NODES
+                .completeAfter(
                         Duration.ofNanos(leftNanos),
                         gone,
                         () -> null,

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
 import io.raftlite.common.Durations;
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.http.ApiRequest;
@@ -109,7 +109,8 @@ final class WatchHandlers {
         Duration timeout = wait.get().compareTo(MAX_WAIT) < 0 ? wait.get() : MAX_WAIT;
         Executor background = gateway.node().background();
         // The read keeps a node that is cut off from reporting that nothing has changed.
-        return SharedTimer.completeAfter(timeout, watches.whenChanged(scope, from), () -> null, background)
+        return Timer.OF_NODES
+                .completeAfter(timeout, watches.whenChanged(scope, from), () -> null, background)
                 .thenCompose(unused -> afterRead(
                         now -> CompletableFuture.supplyAsync(() -> changes(request, scope, from), background)));
     }

@@ -1,6 +1,6 @@
 package io.raftlite.node.store;
 
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
@@ -166,7 +166,7 @@ final class Watches implements ChangeHistory.Listener {
         topic.watchers().add(client);
         if (progress == null) {
             budget.watched(true);
-            progress = SharedTimer.every(Duration.ofMillis(progressMillis), () -> run(this::confirm));
+            progress = Timer.OF_NODES.every(Duration.ofMillis(progressMillis), () -> run(this::confirm));
         }
         client.send(WatchEventEncoder.progress(from));
         catchUp(client, topic, from);

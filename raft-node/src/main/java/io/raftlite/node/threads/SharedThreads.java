@@ -1,6 +1,6 @@
 package io.raftlite.node.threads;
 
-import io.raftlite.common.SharedTimer;
+import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -125,7 +125,7 @@ public final class SharedThreads implements Executor {
 
     private void scheduleCheck() {
         if (!isCheckScheduled && !tasks.isEmpty()) {
-            var unused = SharedTimer.schedule(TIME_SLICE, this::replaceSlowWorkers);
+            var unused = Timer.OF_NODES.schedule(TIME_SLICE, this::replaceSlowWorkers);
             isCheckScheduled = true;
         }
     }
