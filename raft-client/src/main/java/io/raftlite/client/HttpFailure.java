@@ -7,8 +7,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** A node could not be reached, or sent no readable response. */
 final class HttpFailure extends IOException {
+    static final String NO_RESPONSE = "no response in time";
+    static final String NO_CONNECTION = "no connection in time";
+    static final String NO_TLS = "it does not use TLS, so its address begins with http://";
+
     /** The message of Java's exception when a server responds to a TLS handshake in plain text. */
-    private static final String NO_TLS = "Unsupported or unrecognized SSL message";
+    private static final String PLAIN_TEXT = "Unsupported or unrecognized SSL message";
 
     private final boolean sent;
 
@@ -25,10 +29,10 @@ final class HttpFailure extends IOException {
             return "no such host";
         }
         if (cause instanceof java.io.InterruptedIOException) {
-            return sent ? "no response in time" : "no connection in time";
+            return sent ? NO_RESPONSE : NO_CONNECTION;
         }
-        if (cause instanceof javax.net.ssl.SSLException && NO_TLS.equals(cause.getMessage())) {
-            return "it does not use TLS, so its address begins with http://";
+        if (cause instanceof javax.net.ssl.SSLException && PLAIN_TEXT.equals(cause.getMessage())) {
+            return NO_TLS;
         }
         if (cause instanceof SSLPeerUnverifiedException) {
             return "its certificate does not name this host as a subjectAltName";

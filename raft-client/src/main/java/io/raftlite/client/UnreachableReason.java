@@ -3,7 +3,12 @@ package io.raftlite.client;
 import io.raftlite.client.text.Endpoint;
 import java.util.Arrays;
 
-/** Why a node has not reported its status. Only a stopped one must be started. */
+/**
+ * Why a node has not reported its status. Only a stopped one must be started.
+ *
+ * <p>The code of the node's error, or the type of the failure, decides the reason. The public {@link NodeStatus} has only a text
+ * for it, so the client begins that text with the reason's own mark. What a node has written follows the mark, and decides nothing.
+ */
 enum UnreachableReason {
     UNAUTHORIZED(
             "needs a token: ",
@@ -22,25 +27,25 @@ enum UnreachableReason {
                     "; then examine one: ",
                     new Advice("RaftClient.group()", "raft-client --group NAME doctor"))),
     NOT_OPENED(
-            "has not started the group",
+            "this node has not started the group ",
             Advice.of(
                     "check the name: ",
                     Advice.GROUPS,
                     "; wait if the node has just started; else its log says why, or its program does not start the group")),
     DISTRUSTED("is not trusted: ", Advice.TRUST),
-    WRONG_SCHEME("so its address begins with http", Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
+    NO_TLS(HttpFailure.NO_TLS, Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
+    TLS_ONLY(
+            "it accepts only TLS, so its address begins with https://",
+            Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
     SUSPENDED(
-            "no response in time",
+            HttpFailure.NO_RESPONSE,
             Advice.of("its process is suspended or overloaded: resume it with kill -CONT PID, or look at its machine")),
     CONNECT_TIMEOUT(
-            "no connection in time",
+            HttpFailure.NO_CONNECTION,
             Advice.of("check that its machine runs, and that the network lets connections through")),
     STOPPED(
             "",
             Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
-
-    private static final String TLS_ONLY = "not-encrypted";
-    private static final String NO_GROUP = "group-required";
 
     private final String mark;
 
@@ -52,10 +57,10 @@ enum UnreachableReason {
         this.advice = advice;
     }
 
-    /** Derives the reason from the text of {@link NodeStatus#problem}. */
+    /** Returns the reason with whose mark {@link NodeStatus#problem} begins. */
     static UnreachableReason of(NodeStatus node) {
         return Arrays.stream(values())
-                .filter(reason -> node.problem().contains(reason.mark))
+                .filter(reason -> node.problem().startsWith(reason.mark))
                 .findFirst()
                 .orElse(STOPPED);
     }
@@ -68,22 +73,16 @@ enum UnreachableReason {
 
     /** Returns the problem of a node that has responded with something other than its status. */
     static String problem(NodeResponse response) {
-        String code = response.code();
-        if (code.equals(NO_GROUP)) {
-            return GROUPED.mark;
-        }
-        if (code.equals("forbidden")) {
-            return FORBIDDEN.mark + response.reason();
-        }
-        if (code.equals("no-such-path") && !Endpoint.groupPath(response.from()).isEmpty()) {
-            return UNGROUPED.mark;
-        }
-        if (code.equals(TLS_ONLY)) {
-            return "it accepts only TLS, " + WRONG_SCHEME.mark + "s://";
-        }
-        return response.problem().isPresent() && response.isUnauthorized()
-                ? UNAUTHORIZED.mark + response.reason()
-                : response.reason();
+        boolean namesGroup = !Endpoint.groupPath(response.from()).isEmpty();
+        return switch (response.code()) {
+            case "unauthorized" -> UNAUTHORIZED.mark + response.reason();
+            case "forbidden" -> FORBIDDEN.mark + response.reason();
+            case "not-encrypted" -> TLS_ONLY.mark;
+            case "group-required" -> GROUPED.mark;
+            case "no-group" -> NOT_OPENED.mark + Endpoint.groupName(response.from());
+            case "no-such-path" -> namesGroup ? UNGROUPED.mark : response.reason();
+            default -> response.reason();
+        };
     }
 
     /** Returns the verdict for a cluster in which no node has sent its status, one of them for this reason. */

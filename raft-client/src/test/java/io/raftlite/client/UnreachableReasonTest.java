@@ -35,7 +35,15 @@ class UnreachableReasonTest {
         String problem = refusal(400, "not-encrypted", "this node accepts only TLS");
 
         assertThat(problem).isEqualTo("it accepts only TLS, so its address begins with https://");
-        assertThat(reason(problem)).isEqualTo(UnreachableReason.WRONG_SCHEME);
+        assertThat(reason(problem)).isEqualTo(UnreachableReason.TLS_ONLY);
+    }
+
+    @Test
+    void the_code_of_an_error_decides_and_not_its_sentence() {
+        assertThat(reason(refusal(404, "no-group", "reworded by a later release")))
+                .isEqualTo(UnreachableReason.NOT_OPENED);
+        assertThat(reason(refusal(500, "internal", "the disk gave no response in time")))
+                .isEqualTo(UnreachableReason.STOPPED);
     }
 
     @Test
