@@ -6,6 +6,10 @@ import java.util.stream.Stream;
 /**
  * The exceptions for resources that a node can run out of. Programs see each as {@link RaftException.Overloaded}; the HTTP
  * API recognizes them by identity, and has an error code for each.
+ *
+ * <p>The two messages are part of the protocol between nodes, and must not change. A follower of release 1.2 recognizes a
+ * leader's refusal by its whole message, and refuses any other kind of result. A leader cannot send it a code instead, because a
+ * call does not say which release has sent it.
  */
 @SuppressWarnings("StaticAssignmentOfThrowable") // They have no stack trace.
 public final class OutOfResourceErrors {

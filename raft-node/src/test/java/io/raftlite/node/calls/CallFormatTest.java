@@ -121,6 +121,13 @@ class CallFormatTest {
     }
 
     @Test
+    void a_lack_of_resources_has_the_messages_that_release_1_2_recognizes() {
+        assertThat(OutOfResourceErrors.MEMORY)
+                .hasMessage("the store has used all memory that the smallest member has for it; nothing was done");
+        assertThat(OutOfResourceErrors.DISK).hasMessage("the disk of this node, the leader, is full; nothing was done");
+    }
+
+    @Test
     void the_resource_that_the_leader_lacks_comes_back() {
         for (RaftException shortage : List.of(OutOfResourceErrors.MEMORY, OutOfResourceErrors.DISK)) {
             ByteBuffer results = CallWriter.results(List.of(CompletableFuture.failedFuture(shortage)));
