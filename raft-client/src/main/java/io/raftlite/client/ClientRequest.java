@@ -3,7 +3,9 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.SessionWindow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +50,6 @@ record ClientRequest(
     private static final String MACHINE_READ = MACHINE + "read";
 
     /** The path of the digest of a node's state, without the index. */
-    static final String DIGEST = "/api/v1/digest?index=";
-
     static final String SNAPSHOT = "/api/v1/snapshot";
 
     static final String RECOVER = "/api/v1/recover";
@@ -121,7 +121,7 @@ record ClientRequest(
 
     /** Returns whether the node that is asked serves this request from its own state, whether it leads or not. */
     boolean isAboutNode() {
-        return pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals("/api/v1/cluster");
+        return pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals(ClusterResponse.PATH);
     }
 
     /** Returns the size of the body in bytes. */
@@ -141,7 +141,9 @@ record ClientRequest(
 
     /** Returns the timeout of one attempt, given the time that is left for all of them, and the usual timeout. */
     Duration attemptTimeout(Duration left, Duration usual) {
-        if (pathAndQuery.startsWith(DIGEST) || pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals(RECOVER)) {
+        if (pathAndQuery.startsWith(DigestComparison.PATH)
+                || pathAndQuery.equals(SNAPSHOT)
+                || pathAndQuery.equals(RECOVER)) {
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
         }

@@ -5,6 +5,11 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.DrainResponse;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.TransferResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -40,8 +45,6 @@ import java.util.stream.Collectors;
  * {@link #members()}. Do not call these methods in a callback on a thread of the client.
  */
 public final class ClusterAdmin {
-    private static final String STATUS = "/api/v1/status";
-    private static final String DRAIN = "/api/v1/drain";
     private static final long POLL_MILLIS = 100;
 
     private final ClientContext cluster;
@@ -207,13 +210,9 @@ public final class ClusterAdmin {
 
     /** Returns the size of the log and the snapshots at the node with this address; empty if it does not respond or has no disk. */
     public OptionalLong diskBytes(URI node) {
-        JsonObject disk = cluster.caller()
-                .get(node, "/api/v1/status", cluster.timeout())
-                .handle((status, failure) -> failure == null ? Json.object(status.json(), "disk") : new JsonObject())
-                .join();
-        return Json.has(disk, "logBytes")
-                ? OptionalLong.of(Json.number(disk, "logBytes") + Json.number(disk, "snapshotBytes"))
-                : OptionalLong.empty();
+        return StreamingCall.status(cluster, node).join().disk().stream()
+                .mapToLong(disk -> disk.logBytes() + disk.snapshotBytes())
+                .findAny();
     }
 
     CompletableFuture<StatusCollector.Survey> survey() {
@@ -222,8 +221,9 @@ public final class ClusterAdmin {
 
     /** Returns the name and the id of the cluster. */
     public Identity identity() {
-        JsonObject json = cluster.call(ClientRequest.get("/api/v1/cluster"));
-        return new Identity(Json.string(json, "name"), Json.string(json, "clusterId"));
+        ClusterResponse response =
+                RecordJson.read(ClusterResponse.class, cluster.call(ClientRequest.get(ClusterResponse.PATH)));
+        return new Identity(response.name(), response.clusterId());
     }
 
     /**
@@ -311,14 +311,15 @@ public final class ClusterAdmin {
                     .map(leader -> new Leader(leader.id(), leader.name(), leader.url(), leader.term()))
                     .orElseThrow(() -> refused);
         }
-        JsonObject leader = Json.object(json, "leader");
-        String name = Json.string(leader, "name");
-        return Endpoint.member(Json.string(leader, "url"))
-                .map(url -> new Leader(
-                        Json.string(leader, "id"),
-                        name.isEmpty() ? Json.string(leader, "id") : name,
-                        url,
-                        Json.number(json, "term")))
+        TransferResponse response = RecordJson.read(TransferResponse.class, json);
+        return response.leader()
+                .flatMap(leader -> leader.url()
+                        .flatMap(Endpoint::member)
+                        .map(url -> new Leader(
+                                leader.id(),
+                                leader.name().isEmpty() ? leader.id() : leader.name(),
+                                url,
+                                response.term())))
                 .orElseThrow(() -> new OutcomeUnknown(
                         "the leader has stepped down, and the new leader is not known yet",
                         "no-leader",
@@ -334,17 +335,21 @@ public final class ClusterAdmin {
     public boolean drain(String id, Duration wait) throws InterruptedException {
         Deadline deadline = Deadline.in(wait);
         URI node = port(id);
-        JsonObject json = cluster.call(node, ClientRequest.put(DRAIN, new JsonObject()));
-        while (Json.number(json, "leads") > 0 && !deadline.isOver()) {
+        long leads = leads(node, ClientRequest.put(DrainResponse.PATH, new JsonObject()));
+        while (leads > 0 && !deadline.isOver()) {
             Thread.sleep(POLL_MILLIS);
-            json = cluster.call(node, ClientRequest.get(DRAIN));
+            leads = leads(node, ClientRequest.get(DrainResponse.PATH));
         }
-        return Json.number(json, "leads") == 0;
+        return leads == 0;
+    }
+
+    private long leads(URI node, ClientRequest drain) {
+        return RecordJson.read(DrainResponse.class, cluster.call(node, drain)).leads();
     }
 
     /** Lets a node take leaderships again. */
     public void undrain(String id) {
-        cluster.call(port(id), ClientRequest.delete(DRAIN));
+        cluster.call(port(id), ClientRequest.delete(DrainResponse.PATH));
     }
 
     /**
@@ -408,7 +413,7 @@ public final class ClusterAdmin {
     /** Makes the leader, if known, or else any node save a snapshot and shorten its log, within ten minutes. */
     public Snapshot snapshot() {
         // The timeout covers finding a node that responds. Saving may then take ten minutes.
-        var unused = cluster.call(ClientRequest.get(STATUS));
+        var unused = cluster.call(ClientRequest.get(StatusResponse.PATH));
         return snapshot(cluster.call(ClientRequest.post(ClientRequest.SNAPSHOT, new JsonObject())));
     }
 
@@ -417,7 +422,7 @@ public final class ClusterAdmin {
         URI node = Members.find(status().nodes(), id, NodeStatus::id, NodeStatus::name)
                 .map(NodeStatus::url)
                 .orElseThrow(() -> new Refused("there is no node '" + id + "'", "no-such-node", Advice.SEE_STATUS));
-        var unused = cluster.call(node, ClientRequest.get(STATUS));
+        var unused = cluster.call(node, ClientRequest.get(StatusResponse.PATH));
         return snapshot(cluster.call(node, ClientRequest.post(ClientRequest.SNAPSHOT, new JsonObject())));
     }
 

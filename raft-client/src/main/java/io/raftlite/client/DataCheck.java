@@ -1,6 +1,6 @@
 package io.raftlite.client;
 
-import java.util.Collections;
+import io.raftlite.protocol.DigestComparison;
 import java.util.List;
 import java.util.Objects;
 
@@ -46,9 +46,11 @@ public record DataCheck(long index, List<Digest> members) {
      */
     public List<Digest> differing() {
         List<Digest> known = members.stream().filter(Digest::isKnown).toList();
-        List<String> hashes = known.stream().map(Digest::sha256).toList();
+        String majority = DigestComparison.majority(
+                        known.stream().map(Digest::sha256).toList(), known.size())
+                .orElse("");
         return known.stream()
-                .filter(member -> Collections.frequency(hashes, member.sha256()) * 2 <= known.size())
+                .filter(member -> !member.sha256().equals(majority))
                 .toList();
     }
 }

@@ -287,7 +287,7 @@ final class Diagnosis {
     }
 
     private boolean awaitsSpace(NodeStatus node) {
-        return report(node).filter(own -> own.is("awaitsSpace")).isPresent();
+        return report(node).filter(own -> own.response().awaitsSpace()).isPresent();
     }
 
     private String haltReason(NodeStatus node) {
@@ -387,7 +387,7 @@ final class Diagnosis {
 
     private void examineRole(NodeStatus node) {
         Optional<StatusReport> report = report(node);
-        String unready = report.map(own -> own.text("unready")).orElse("");
+        String unready = report.flatMap(own -> own.response().unready()).orElse("");
         String name = node.name();
         if (leader.isPresent() && node.role().equals(NodeStatus.REMOVED)) {
             problem(
@@ -395,7 +395,7 @@ final class Diagnosis {
                     change.retire(node.id()),
                     ", or add it again: ",
                     change.add(node.id(), node.url().toString()));
-        } else if (report.filter(own -> own.is("parked")).isPresent()) {
+        } else if (report.filter(own -> own.response().parked()).isPresent()) {
             problem(
                     name + " is parked: it takes no part in elections",
                     "check whether it was removed: ",
@@ -487,7 +487,9 @@ final class Diagnosis {
 
     private boolean isStandby(String id) {
         return groupContext.filter(all -> all.standbys.contains(id)).isPresent()
-                || reports.stream().anyMatch(report -> report.id().equals(id) && report.is("standby"));
+                || reports.stream()
+                        .anyMatch(report ->
+                                report.id().equals(id) && report.response().standby());
     }
 
     private static String failures(long evenVoters) {
@@ -498,7 +500,7 @@ final class Diagnosis {
     private void examineConfiguration() {
         boolean isJoint = reports.stream()
                 .filter(report -> leader.isEmpty() || report.status().isLeader())
-                .anyMatch(report -> report.is("joint"));
+                .anyMatch(report -> report.response().joint());
         if (isJoint) {
             problem(
                     "a change of members is not complete: the configuration is still joint",

@@ -5,6 +5,8 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -27,18 +29,6 @@ record GroupChanges(ClientContext cluster) {
     static final String RESTORE = "/api/v1/restore/";
 
     private static final long POLL_NANOS = 200_000_000;
-    /**
-     * What the catalog has under one name.
-     *
-     * @param id the group's id; empty if there is no group
-     * @param hasLeftovers whether nodes have yet to delete copies with this name
-     * @param index the index of the catalog
-     */
-    private record Target(String name, String id, boolean hasLeftovers, long index) {
-        String pathWithId() {
-            return path(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
-        }
-    }
 
     boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
         JsonObject body = Json.of("kind", kind);
@@ -52,7 +42,11 @@ record GroupChanges(ClientContext cluster) {
         while (true) {
             try {
                 return await(
-                        ClientRequest.put(path(name) + "?index=" + read(name, this::anyCatalog).index, body), deadline);
+                        ClientRequest.put(
+                                path(name) + "?index="
+                                        + read(name, this::anyCatalog).index(),
+                                body),
+                        deadline);
             } catch (RaftClientException failure) {
                 // The node cannot tell this attempt from a late one, because some group was deleted since the read.
                 boolean mayRetry = !(deadline.isOver() && retries.isOver())
@@ -83,7 +77,7 @@ record GroupChanges(ClientContext cluster) {
                     : refusal;
         }
         Deadline deadline = Deadline.in(wait);
-        while (!Json.isTrue(Json.object(call(ClientRequest.get(path(name))), "group"), "founded")) {
+        while (entry(name).group().filter(CatalogResponse.Group::founded).isEmpty()) {
             if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
                 return false;
             }
@@ -97,7 +91,7 @@ record GroupChanges(ClientContext cluster) {
         body.addProperty("to", to);
         Deadline deadline = Deadline.in(wait);
         return await(
-                ClientRequest.post(read(name, this::anyCatalog).pathWithId(), body)
+                ClientRequest.post(pathWithId(name, read(name, this::anyCatalog)), body)
                         .repeatable(),
                 deadline);
     }
@@ -105,52 +99,44 @@ record GroupChanges(ClientContext cluster) {
     /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
     boolean delete(String name, boolean mustExist, Duration wait) {
         Deadline deadline = Deadline.in(wait);
-        Target target = read(name, this::newestCatalog);
-        if (mustExist && target.id.isEmpty() && !target.hasLeftovers) {
+        CatalogResponse.Entry target = read(name, this::newestCatalog);
+        if (mustExist && target.isEmpty()) {
             throw new Refused(
                     "there is no group " + name + " that was created at run time; nothing was deleted",
                     "unknown-group",
                     Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
         }
-        return await(ClientRequest.delete(target.pathWithId()), deadline);
+        return await(ClientRequest.delete(pathWithId(name, target)), deadline);
     }
 
     /** @param copy returns a copy of the catalog, for nodes of release 1.2, which have no linearizable read of it */
-    private Target read(String name, Supplier<JsonObject> copy) {
+    private CatalogResponse.Entry read(String name, Supplier<CatalogResponse> copy) {
         try {
-            JsonObject json = call(ClientRequest.get(path(name)));
-            return new Target(
-                    name,
-                    Json.string(Json.object(json, "group"), "id"),
-                    !Json.objects(json, "leftovers").isEmpty(),
-                    Json.number(json, "index"));
+            return entry(name);
         } catch (Refused refusal) {
             if (!refusal.code().equals("method-not-allowed")) {
                 throw refusal;
             }
-            return target(name, copy.get());
+            return copy.get().entry(name);
         }
     }
 
+    private CatalogResponse.Entry entry(String name) {
+        return RecordJson.read(CatalogResponse.Entry.class, call(ClientRequest.get(path(name))));
+    }
+
     /** A stale copy does no harm to a create or a move: a node that checks the target refuses them. */
-    private JsonObject anyCatalog() {
-        return call(ClientRequest.get(GroupRequests.OF_CATALOG));
+    private CatalogResponse anyCatalog() {
+        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(CatalogResponse.PATH)));
     }
 
     /** Asks all nodes, because a delete with a stale id would be done without having deleted anything. */
-    private JsonObject newestCatalog() {
+    private CatalogResponse newestCatalog() {
         return new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported);
     }
 
-    private static Target target(String name, JsonObject catalog) {
-        String id = Json.objects(catalog, "groups").stream()
-                .filter(group -> Json.string(group, "name").equals(name))
-                .map(group -> Json.string(group, "id"))
-                .findAny()
-                .orElse("");
-        boolean hasLeftovers = Json.objects(catalog, "leftovers").stream()
-                .anyMatch(leftover -> Json.string(leftover, "group").equals(name));
-        return new Target(name, id, hasLeftovers, Json.number(catalog, "index"));
+    private static String pathWithId(String name, CatalogResponse.Entry target) {
+        return path(name) + "?id=" + URLEncoder.encode(target.id(), StandardCharsets.UTF_8);
     }
 
     private static String path(String name) {
@@ -159,7 +145,7 @@ record GroupChanges(ClientContext cluster) {
 
     /** A node waits a while before it responds that the work is not done, so the retries need no pause. */
     private boolean await(ClientRequest operation, Deadline deadline) {
-        while (!Json.isTrue(call(operation), "done")) {
+        while (!RecordJson.read(CatalogResponse.Change.class, call(operation)).done()) {
             if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
                 return false;
             }

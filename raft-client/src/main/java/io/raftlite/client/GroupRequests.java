@@ -1,12 +1,16 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonObject;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +25,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lists groups, for {@link ClusterAdmin}. */
 record GroupRequests(ClientContext cluster) {
-    static final String OF_NODE = "/groups";
-    static final String OF_CATALOG = "/api/v1/groups";
+    static final String OF_NODE = GroupsResponse.PATH;
 
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
 
@@ -37,7 +42,7 @@ record GroupRequests(ClientContext cluster) {
     /** Asks every node that can be found, because the catalog lacks the groups that programs start by themselves. */
     Groups list() {
         Set<URI> named = new HashSet<>();
-        Map<URI, JsonObject> lists = listAtAllNodes(named);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named);
         named.removeAll(lists.keySet());
         return combine(lists, named.stream().sorted().toList());
     }
@@ -45,27 +50,25 @@ record GroupRequests(ClientContext cluster) {
     /** Returns the port of the node with this id or name, if it responds. */
     Optional<URI> node(String id) {
         Set<URI> named = new HashSet<>();
-        Map<URI, JsonObject> lists = listAtAllNodes(named);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named);
         // The next request to a load balancer may reach another node, so a node's own address is preferred.
         boolean prefersOwn = cluster.caller().routes().mayBeBalanced(named.size());
-        Map<String, Map.Entry<URI, JsonObject>> nodes = new LinkedHashMap<>();
-        for (Map.Entry<URI, JsonObject> list : lists.entrySet()) {
+        Map<String, Map.Entry<URI, GroupsResponse>> nodes = new LinkedHashMap<>();
+        for (Map.Entry<URI, GroupsResponse> list : lists.entrySet()) {
             nodes.merge(
-                    Json.string(list.getValue(), "id"),
+                    list.getValue().id(),
                     list,
                     (first, later) -> prefersOwn && named.contains(later.getKey()) ? later : first);
         }
         return Members.find(
-                        List.copyOf(nodes.values()),
-                        id,
-                        node -> Json.string(node.getValue(), "id"),
-                        node -> Json.string(node.getValue(), "name"))
+                        List.copyOf(nodes.values()), id, node -> node.getValue().id(), node -> node.getValue()
+                                .name())
                 .map(Map.Entry::getKey);
     }
 
     /** @param named gets the nodes that the responses name */
-    private Map<URI, JsonObject> listAtAllNodes(Set<URI> named) {
-        Map<URI, JsonObject> lists = new LinkedHashMap<>();
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
+        Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
         Set<URI> asked = new HashSet<>();
         List<URI> next = cluster.endpoints().withOtherNodes();
         for (int round = 0; round < MAX_ROUNDS && !next.isEmpty(); round++) {
@@ -74,7 +77,8 @@ record GroupRequests(ClientContext cluster) {
             if (lists.isEmpty() && !listAtAny(lists)) {
                 break;
             }
-            lists.values().forEach(list -> named.addAll(Endpoint.members(list, "nodes")));
+            lists.values().forEach(list -> list.nodes()
+                    .forEach(node -> Endpoint.member(node).ifPresent(named::add)));
             next = named.stream().filter(node -> !asked.contains(node)).toList();
         }
         cluster.endpoints().remember(named);
@@ -98,13 +102,14 @@ record GroupRequests(ClientContext cluster) {
         return cluster.caller()
                 .get(node, OF_NODE, timeout)
                 .thenCompose(list -> list.code().equals("forbidden")
-                        ? cluster.caller().get(node, "/api/v1/status", timeout).thenApply(status -> status.code()
-                                .equals("group-required"))
+                        ? cluster.caller()
+                                .get(node, StatusResponse.PATH, timeout)
+                                .thenApply(status -> status.code().equals("group-required"))
                         : CompletableFuture.completedFuture(
                                 list.isFromNode() && list.json().has("groups")));
     }
 
-    private Map<URI, JsonObject> listAtEach(List<URI> nodes) {
+    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes) {
         cluster.requireOpen();
         Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
         for (URI node : nodes) {
@@ -114,18 +119,19 @@ record GroupRequests(ClientContext cluster) {
                             .get(node, OF_NODE, Durations.min(cluster.timeout(), MAX_TIMEOUT))
                             .handle((response, failure) -> Optional.ofNullable(response)));
         }
-        Map<URI, JsonObject> lists = new LinkedHashMap<>();
-        responses.forEach((node, response) ->
-                response.join().filter(NodeResponse::isFromNode).ifPresent(list -> lists.put(node, list.json())));
+        Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
+        responses.forEach((node, response) -> response.join()
+                .filter(NodeResponse::isFromNode)
+                .ifPresent(list -> lists.put(node, RecordJson.read(GroupsResponse.class, list.json()))));
         return lists;
     }
 
     /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
-    private boolean listAtAny(Map<URI, JsonObject> lists) {
+    private boolean listAtAny(Map<URI, GroupsResponse> lists) {
         try {
             NodeResponse list = ClientContext.await(
                     cluster.calls().begin(() -> cluster.leader().send(ClientRequest.get(OF_NODE)), same -> same));
-            lists.put(list.from(), list.json());
+            lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {
             if (refusal.code().equals("no-such-path")) {
@@ -135,51 +141,46 @@ record GroupRequests(ClientContext cluster) {
         }
     }
 
-    private Groups combine(Map<URI, JsonObject> lists, List<URI> unreachable) {
+    private Groups combine(Map<URI, GroupsResponse> lists, List<URI> unreachable) {
         Map<String, Group> groups = running(lists);
         // A node may have responded at two addresses.
         List<Groups.Leftover> orphans = lists.values().stream()
-                .flatMap(list -> Json.objects(list, "groups").stream()
-                        .filter(group -> Json.isTrue(group, "orphan"))
-                        .map(group -> new Groups.Leftover(Json.string(group, "name"), Json.string(list, "name"))))
+                .flatMap(list -> list.groups().stream()
+                        .filter(GroupsResponse.Group::orphan)
+                        .map(group -> new Groups.Leftover(group.name(), list.name())))
                 .distinct()
                 .toList();
-        Optional<JsonObject> newest = newestCatalog(lists);
+        Optional<CatalogResponse> newest = newestCatalog(lists);
         if (newest.isEmpty()) {
             return new Groups(List.copyOf(groups.values()), List.of(), orphans, unreachable);
         }
-        JsonObject catalog = newest.get();
-        List<Groups.Leftover> leftovers = Json.objects(catalog, "leftovers").stream()
-                .map(leftover -> new Groups.Leftover(Json.string(leftover, "group"), name(leftover, "node")))
+        CatalogResponse catalog = newest.get();
+        List<Groups.Leftover> leftovers = catalog.leftovers().stream()
+                .map(leftover ->
+                        new Groups.Leftover(leftover.group(), leftover.node().name()))
                 .toList();
         leftovers.forEach(leftover -> groups.remove(leftover.group()));
-        Set<String> standbys = ids(catalog, "nodes", "standby");
+        Set<String> standbys = ids(catalog.nodes(), GroupNode::standby);
         groups.replaceAll((name, fixed) -> withStandbys(fixed, standbys));
-        for (JsonObject group : Json.objects(catalog, "groups")) {
-            String name = Json.string(group, "name");
-            Optional<Groups.Move> move = Optional.of(Json.object(group, "move"))
-                    .filter(open -> !open.isEmpty())
-                    .map(open -> new Groups.Move(name(open, "from"), name(open, "to")));
+        for (CatalogResponse.Group group : catalog.groups()) {
+            Optional<Groups.Move> move = group.move()
+                    .map(open -> new Groups.Move(open.from().name(), open.to().name()));
             // The recovery of one group may have made a standby its voter.
             Set<String> learners = new HashSet<>(standbys);
-            learners.removeAll(ids(group, "members", "voter"));
+            learners.removeAll(ids(group.members(), member -> member.voter().orElse(false)));
             groups.put(
-                    name,
-                    withStandbys(new Group(name, Json.string(group, "kind"), nodes(group, "members"), move), learners));
+                    group.name(),
+                    withStandbys(new Group(group.name(), group.kind(), nodes(group.members()), move), learners));
         }
         groups.remove(Groups.CATALOG);
         List<Group> all = new ArrayList<>(groups.values());
         all.add(withStandbys(
-                new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog, "nodes"), Optional.empty()), standbys));
+                new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog.nodes()), Optional.empty()), standbys));
         return new Groups(all, leftovers, orphans, unreachable);
     }
 
-    /** Returns the ids of the nodes in a list for which a flag is true. */
-    private static Set<String> ids(JsonObject parent, String list, String flag) {
-        return Json.objects(parent, list).stream()
-                .filter(node -> Json.isTrue(node, flag))
-                .map(node -> Json.string(node, "id"))
-                .collect(Collectors.toSet());
+    private static Set<String> ids(List<GroupNode> nodes, Predicate<GroupNode> condition) {
+        return nodes.stream().filter(condition).map(GroupNode::id).collect(Collectors.toSet());
     }
 
     private static Group withStandbys(Group group, Set<String> ids) {
@@ -190,54 +191,52 @@ record GroupRequests(ClientContext cluster) {
     }
 
     /** Returns the newest copy of the catalog among the nodes that respond; empty if they have none. */
-    Optional<JsonObject> newestCatalog() {
+    Optional<CatalogResponse> newestCatalog() {
         return newestCatalog(listAtAllNodes(new HashSet<>()));
     }
 
-    private Optional<JsonObject> newestCatalog(Map<URI, JsonObject> lists) {
+    private Optional<CatalogResponse> newestCatalog(Map<URI, GroupsResponse> lists) {
         Optional<URI> newest = lists.entrySet().stream()
-                .filter(list -> Json.has(list.getValue(), "catalogIndex"))
-                .max(Comparator.comparing(list -> Json.number(list.getValue(), "catalogIndex")))
+                .filter(list -> list.getValue().catalogIndex().isPresent())
+                .max(Comparator.comparing(list -> list.getValue().catalogIndex().getAsLong()))
                 .map(Map.Entry::getKey);
         newest.ifPresent(cluster.endpoints()::setLeader);
-        return newest.map(node -> cluster.call(ClientRequest.get(OF_CATALOG)));
+        return newest.map(
+                node -> RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(CatalogResponse.PATH))));
     }
 
     /** Takes the members of each group from the node with the highest term, if possible from its leader. */
-    private static Map<String, Group> running(Map<URI, JsonObject> lists) {
-        Comparator<JsonObject> newer = Comparator.comparing((JsonObject group) -> Json.number(group, "term"))
-                .thenComparing(group -> Json.string(group, "role").equalsIgnoreCase(NodeStatus.LEADER));
-        Map<String, JsonObject> newest = new HashMap<>();
+    private static Map<String, Group> running(Map<URI, GroupsResponse> lists) {
+        Comparator<GroupsResponse.Group> newer = Comparator.comparing(GroupsResponse.Group::term)
+                .thenComparing(group -> group.role().equalsIgnoreCase(NodeStatus.LEADER));
+        Map<String, GroupsResponse.Group> newest = new HashMap<>();
         Map<String, List<Node>> hosts = new HashMap<>();
-        lists.forEach((node, list) -> Json.objects(list, "groups").forEach(group -> {
-            if (Json.isTrue(group, "orphan")) {
-                return;
-            }
-            String name = Json.string(group, "name");
-            newest.merge(name, group, (one, other) -> newer.compare(one, other) < 0 ? other : one);
-            hosts.computeIfAbsent(name, unused -> new ArrayList<>())
-                    .add(new Node(node.toString(), node.toString(), node));
-        }));
+        lists.forEach((node, list) -> list.groups().stream()
+                .filter(group -> !group.orphan())
+                .forEach(group -> {
+                    newest.merge(group.name(), group, BinaryOperator.maxBy(newer));
+                    hosts.computeIfAbsent(group.name(), unused -> new ArrayList<>())
+                            .add(new Node(node.toString(), node.toString(), node));
+                }));
         Map<String, Group> groups = new TreeMap<>();
-        hosts.forEach((name, nodes) -> {
-            List<Node> members = nodes(newest.getOrDefault(name, new JsonObject()), "members");
-            groups.put(name, new Group(name, "", members.isEmpty() ? nodes : members, Optional.empty()));
+        newest.forEach((name, group) -> {
+            List<Node> members = nodes(group.members());
+            groups.put(
+                    name,
+                    new Group(
+                            name,
+                            "",
+                            members.isEmpty() ? hosts.getOrDefault(name, members) : members,
+                            Optional.empty()));
         });
         return groups;
     }
 
-    private static String name(JsonObject parent, String node) {
-        return Json.string(Json.object(parent, node), "name");
-    }
-
-    private static List<Node> nodes(JsonObject parent, String field) {
-        return Json.objects(parent, field).stream()
-                .flatMap(node -> Endpoint.member(Json.string(node, "url"))
-                        .map(url -> new Node(
-                                Json.string(node, "id"),
-                                // The name of a member ends with its group.
-                                Json.string(node, "name").replaceFirst("(?<!/)/[a-z0-9_-]+$", ""),
-                                url))
+    private static List<Node> nodes(List<GroupNode> nodes) {
+        // The name of a member ends with its group.
+        return nodes.stream()
+                .flatMap(node -> Endpoint.member(node.url())
+                        .map(url -> new Node(node.id(), node.name().replaceFirst("(?<!/)/[a-z0-9_-]+$", ""), url))
                         .stream())
                 .toList();
     }

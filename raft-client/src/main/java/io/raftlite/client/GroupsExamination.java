@@ -57,7 +57,7 @@ final class GroupsExamination {
                     .forEach(report -> reports.merge(
                             report.url(),
                             report,
-                            (first, next) -> first.text("slow").isEmpty() ? next : first));
+                            (first, next) -> first.response().slow().isEmpty() ? next : first));
         }
     }
 

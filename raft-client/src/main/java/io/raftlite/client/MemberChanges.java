@@ -9,6 +9,10 @@ import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.MembersResponse;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;
@@ -36,7 +40,10 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
     Members members() {
         ClientRequest request = ClientRequest.get(PATH);
         JsonObject json = cluster.call(request);
-        Optional<URI> known = Endpoint.member(Json.string(Json.object(json, "leader"), "url"));
+        Optional<URI> known = RecordJson.read(MembersResponse.class, json)
+                .leader()
+                .flatMap(LeaderInfo::url)
+                .flatMap(Endpoint::member);
         // A removed node knows no leader, and has an old member list.
         Optional<URI> leader = known.or(() -> cluster.status().leader().map(NodeStatus::url));
         if (leader.isEmpty()
@@ -179,7 +186,7 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
         private final Consumer<Members> progress;
         private boolean canTransferVote = true;
         private String reason = "";
-        private CompletableFuture<JsonObject> status = CompletableFuture.completedFuture(new JsonObject());
+        private CompletableFuture<StatusResponse> status = CompletableFuture.completedFuture(StatusResponse.NONE);
 
         Replacement(String old, Duration wait, Consumer<Members> progress) {
             this.old = old;
@@ -246,11 +253,12 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
             if (!newMember.installing()) {
                 transfers.accept(new Progress(newMember.name() + " catches up", 0, 0));
             } else if (status.isDone()) {
-                JsonObject receiving = Json.object(Json.object(status.join(), "snapshot"), "receiving");
+                Optional<StatusResponse.Receiving> receiving =
+                        status.join().snapshot().receiving();
                 transfers.accept(new Progress(
                         newMember.name() + " receives a snapshot",
-                        Json.number(receiving, "bytes"),
-                        Json.number(receiving, "totalBytes")));
+                        receiving.map(StatusResponse.Receiving::bytes).orElse(0L),
+                        receiving.map(StatusResponse.Receiving::totalBytes).orElse(0L)));
                 status = StreamingCall.status(cluster, newMember.url());
             }
         }

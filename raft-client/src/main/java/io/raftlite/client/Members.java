@@ -2,9 +2,10 @@ package io.raftlite.client;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.client.text.Json;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.MembersResponse;
+import io.raftlite.protocol.RecordJson;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -81,32 +82,30 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
         Objects.requireNonNull(json, "json");
     }
 
-    static Members of(JsonObject response) {
-        return new Members(
-                Json.number(response, "index"), Json.isTrue(response, "joint"), list(response), response.toString());
+    static Members of(JsonObject json) {
+        MembersResponse response = RecordJson.read(MembersResponse.class, json);
+        return new Members(response.index(), response.joint(), list(response.members()), json.toString());
     }
 
-    /** Reads the members from any response of a node. */
-    static List<Member> list(JsonObject response) {
-        List<Member> members = new ArrayList<>();
-        for (JsonObject member : Json.objects(response, "members")) {
-            Endpoint.member(Json.string(member, "url")).ifPresent(url -> members.add(member(member, url)));
-        }
-        return members;
+    /** Converts the members in a response, without those whose address is invalid. */
+    static List<Member> list(List<MemberInfo> members) {
+        return members.stream()
+                .flatMap(member -> Endpoint.member(member.url()).map(url -> member(member, url)).stream())
+                .toList();
     }
 
-    private static Member member(JsonObject json, URI url) {
+    private static Member member(MemberInfo member, URI url) {
         return new Member(
-                Json.string(json, "id"),
-                Json.string(json, "name"),
+                member.id(),
+                member.name(),
                 url,
-                Json.string(json, "kind"),
-                Json.isTrue(json, "leader"),
-                Json.isTrue(json, "reachable"),
-                Json.string(json, "refusal"),
-                Json.isTrue(json, "installing"),
-                Json.optionalNumber(json, "lag"),
-                Json.string(json, "waitsFor"));
+                member.kind(),
+                member.leader(),
+                member.reachable(),
+                member.refusal(),
+                member.installing().orElse(false),
+                member.progress().stream().mapToLong(MemberInfo.Progress::lag).findAny(),
+                member.waitsFor());
     }
 
     /** Finds a member by its id, else by its name. */

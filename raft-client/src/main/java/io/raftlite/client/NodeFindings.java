@@ -1,10 +1,10 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonObject;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.client.text.Json;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,21 +37,21 @@ final class NodeFindings {
 
     private List<Finding> examine(StatusReport report) {
         String name = report.name();
-        if (!report.text("failingTask").isEmpty()) {
-            problem(
-                    "a task that runs at the leader keeps failing at " + name + ": " + report.text("failingTask"),
-                    "fix its cause; the log of " + name + " has where it failed");
-        }
-        if (!report.text("failingBackup").isEmpty()) {
-            problem(
-                    "the scheduled backups of " + name + " fail: " + report.text("failingBackup"),
-                    "check the directory of --backups at " + name + ": its mount, its permissions and its free space");
-        }
-        for (JsonObject member : Json.objects(report.json(), "members")) {
-            if (Json.isTrue(member, "upgradeRefused")) {
+        StatusResponse status = report.response();
+        status.failingTask()
+                .ifPresent(failure -> problem(
+                        "a task that runs at the leader keeps failing at " + name + ": " + failure,
+                        "fix its cause; the log of " + name + " has where it failed"));
+        status.failingBackup()
+                .ifPresent(failure -> problem(
+                        "the scheduled backups of " + name + " fail: " + failure,
+                        "check the directory of --backups at " + name
+                                + ": its mount, its permissions and its free space"));
+        for (MemberInfo member : status.members()) {
+            if (member.upgradeRefused()) {
                 findings.add(new Finding(
                         false,
-                        "a proxy at " + Json.string(member, "url") + " refuses to upgrade the connections of " + name
+                        "a proxy at " + member.url() + " refuses to upgrade the connections of " + name
                                 + ", so each message is a request of its own, which is slow",
                         "let it pass the headers Connection and Upgrade over HTTP/1.1, or let it forward TCP"));
             }
@@ -67,7 +67,7 @@ final class NodeFindings {
     static List<Finding> ofFounders(List<StatusReport> reports) {
         Map<URI, Finding> found = new TreeMap<>();
         for (StatusReport report : reports) {
-            if (report.is("foundsAlone")) {
+            if (report.response().foundsAlone()) {
                 StatusReport node = report.ofNode();
                 contact(report).ifPresent(contact -> found.putIfAbsent(node.url(), foundsAlone(node, contact)));
             }
@@ -117,22 +117,14 @@ final class NodeFindings {
     }
 
     private void examineMachine(StatusReport report) {
-        long fsyncMillis = Json.number(report.disk(), "fastestFlushMillis");
-        if (fsyncMillis >= SLOW_FSYNC_MILLIS) {
-            problem(
-                    "the disk of " + report.name() + " is slow: a write takes at least " + fsyncMillis + " ms",
-                    "look at what else uses it, and measure it: raft-node bench-disk " + report.directory());
-        }
-        for (JsonObject shortage : Json.objects(report.disk(), "shortages")) {
-            examineShortage(report, Json.string(shortage, "work"), Json.number(shortage, "missingBytes"));
-        }
-        if (!report.text("slow").isEmpty()) {
-            findings.add(new Finding(
-                    false,
-                    "commands were slow at " + report.name() + " within the last minute: " + report.text("slow"),
-                    "fix this cause; the metrics of the nodes show more"));
-        }
-        if (report.is("drained")) {
+        report.response().disk().ifPresent(disk -> examineDisk(report, disk));
+        report.response()
+                .slow()
+                .ifPresent(why -> findings.add(new Finding(
+                        false,
+                        "commands were slow at " + report.name() + " within the last minute: " + why,
+                        "fix this cause; the metrics of the nodes show more")));
+        if (report.response().drained()) {
             Advice undo = new Advice(
                     "ClusterAdmin.undrain(\"" + report.id() + "\")",
                     "raft-client drain --undo " + DisplayText.shellQuoted(report.id()));
@@ -143,8 +135,19 @@ final class NodeFindings {
         }
     }
 
-    private void examineShortage(StatusReport report, String work, long missingBytes) {
-        String missing = ((missingBytes + (1 << 20) - 1) >> 20) + " MiB";
+    private void examineDisk(StatusReport report, StatusResponse.Disk disk) {
+        long fsyncMillis = disk.fastestFlushMillis();
+        if (fsyncMillis >= SLOW_FSYNC_MILLIS) {
+            problem(
+                    "the disk of " + report.name() + " is slow: a write takes at least " + fsyncMillis + " ms",
+                    "look at what else uses it, and measure it: raft-node bench-disk " + report.directory());
+        }
+        disk.budget().ifPresent(budget -> budget.shortages().forEach(shortage -> examineShortage(report, shortage)));
+    }
+
+    private void examineShortage(StatusReport report, StatusResponse.Shortage shortage) {
+        String work = shortage.work();
+        String missing = ((shortage.missingBytes() + (1 << 20) - 1) >> 20) + " MiB";
         String what =
                 switch (work) {
                     case "copy" -> "a copy of its database, which another member needs to catch up";
@@ -160,8 +163,8 @@ final class NodeFindings {
     }
 
     private static String timeout(StatusReport node) {
-        String millis = node.text("electionTimeoutMillis");
-        return millis.isEmpty() ? "" : millis + " ms";
+        long millis = node.response().electionTimeoutMillis();
+        return millis == 0 ? "" : millis + " ms";
     }
 
     /** @param value is empty if a node does not say it */
@@ -196,7 +199,7 @@ final class NodeFindings {
     }
 
     private static Stream<Clock> clock(StatusReport report) {
-        return Json.instant(report.json(), "time").stream()
+        return report.response().time().stream()
                 .map(time -> new Clock(
                         report.name(),
                         Duration.between(report.receivedAt(), time).toMillis()));

@@ -1,7 +1,6 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
-import io.raftlite.client.text.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,13 +29,13 @@ final class SecurityFindings {
                                     + " are used at once")));
         }
         List<StatusReport> open =
-                nodes.stream().filter(node -> is(node, "open")).toList();
+                nodes.stream().filter(node -> node.response().security().open()).toList();
         if (!open.isEmpty()) {
             findings.add(new Finding(
                     false,
                     "anybody on the network can use "
                             + open.stream().map(StatusReport::name).collect(Collectors.joining(" and ")),
-                    open.stream().allMatch(node -> is(node, "tls"))
+                    open.stream().allMatch(node -> node.response().security().tls())
                             ? "make a token with 'raft-node token', and start every node with --tokens FILE"
                             : "make the files with 'raft-node certs' and 'raft-node token', and start every node with"
                                     + " --tls-cert, --tls-key, --tls-ca and --tokens"));
@@ -60,11 +59,7 @@ final class SecurityFindings {
         return Duration.between(now, end).toDays();
     }
 
-    private static boolean is(StatusReport node, String field) {
-        return Json.isTrue(Json.object(node.json(), "security"), field);
-    }
-
     private static Optional<Instant> expires(StatusReport node) {
-        return Json.instant(Json.object(node.json(), "security"), "certificateExpires");
+        return node.response().security().certificateExpires();
     }
 }

@@ -48,7 +48,7 @@ final class StatusAggregator {
                                 (StatusReport report) -> report.status().isLeader())
                         .thenComparing(report ->
                                 report.status().isLeader() ? report.status().term() : 0)
-                        .thenComparing(report -> report.number("configurationIndex")));
+                        .thenComparing(report -> report.response().configurationIndex()));
     }
 
     /** Removes default endpoints that neither respond nor belong to a member, because the user did not configure them. */
@@ -83,7 +83,7 @@ final class StatusAggregator {
 
     /** Returns the nodes that have stored the plan of a recovery, and still run as the old cluster. */
     List<StatusReport> awaitingRestart() {
-        return all.stream().filter(report -> report.is("awaitsRestart")).toList();
+        return all.stream().filter(report -> report.response().awaitsRestart()).toList();
     }
 
     List<Member> members() {

@@ -4,8 +4,8 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +20,6 @@ import java.util.stream.Stream;
 
 /** Requests the status of all nodes at once, and combines the responses. */
 final class StatusCollector {
-    private static final String PATH = "/api/v1/status";
 
     /** A linearizable read, which any node forwards to the leader; no key begins with a space. */
     private static final String PROBE_READ = "/api/v1/kv?prefix=%20&limit=1";
@@ -91,7 +90,7 @@ final class StatusCollector {
         return all.stream().anyMatch(StatusReport::isReachable)
                 && (all.stream()
                                 .anyMatch(node ->
-                                        node.is("joint") || node.status().isElecting())
+                                        node.response().joint() || node.status().isElecting())
                         || all.stream().noneMatch(node -> node.status().isLeader()));
     }
 
@@ -189,27 +188,26 @@ final class StatusCollector {
 
     /** Asks a node for its status; the report says if it does not respond. */
     private CompletableFuture<StatusReport> fetchOne(URI endpoint) {
-        return get(endpoint, PATH).handle((response, failure) -> {
+        return get(endpoint, StatusResponse.PATH).handle((response, failure) -> {
             if (failure != null) {
                 return StatusReport.unreachable(endpoint, UnreachableReason.problem(failure));
             }
-            return response.isSuccess() && Json.has(response.json(), "role")
-                    ? report(endpoint, response.json())
+            StatusReport report = StatusReport.of(endpoint, response.json());
+            return response.isSuccess() && report.response().isFromNode()
+                    ? atOwnAddress(report, response.json())
                     : StatusReport.unreachable(endpoint, UnreachableReason.problem(response));
         });
     }
 
     /**
      * Behind a load balancer, the next request to the same endpoint may reach another node. So the report gets the node's own
-     * address, which later requests name; a node before release 1.3 would not forward them.
+     * address, which later requests name, if the node forwards those.
      */
-    private StatusReport report(URI endpoint, JsonObject json) {
-        StatusReport report = StatusReport.of(endpoint, json);
+    private StatusReport atOwnAddress(StatusReport report, JsonObject json) {
         // Even a group with one member may have other nodes behind the same address.
-        int nodes =
-                Math.max(report.members().size(), Endpoint.groupPath(endpoint).isEmpty() ? 1 : 2);
-        boolean forwards = !report.status().version().matches("1\\.[012](\\D.*)?");
-        return forwards && cluster.caller().routes().mayBeBalanced(nodes)
+        int nodes = Math.max(
+                report.members().size(), Endpoint.groupPath(report.url()).isEmpty() ? 1 : 2);
+        return report.response().forwards() && cluster.caller().routes().mayBeBalanced(nodes)
                 ? StatusReport.of(report.ownUrl(), json)
                 : report;
     }

@@ -3,98 +3,82 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.client.text.Json;
+import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * The response of one node to the request for its status, or the reason why there is none. A field that a node does not send is
- * empty, 0 or false; release 1.0 says nothing about its machine and its settings.
+ * The response of one node to the request for its status, or the reason why there is none.
  *
  * @param status the status for the public interface
  * @param members the members of its configuration
+ * @param response what the node has sent; {@link StatusResponse#NONE} if it does not respond
+ * @param halted why the node has halted; empty if it runs
  * @param receivedAt when the response came, by the clock of this machine
  */
-record StatusReport(NodeStatus status, List<Member> members, JsonObject json, Instant receivedAt) {
+record StatusReport(
+        NodeStatus status, List<Member> members, StatusResponse response, String halted, Instant receivedAt) {
     /** Assumed for a node that reports no version. */
     private static final String FIRST_RELEASE = "1.0";
 
     static StatusReport unreachable(URI endpoint, String problem) {
-        return new StatusReport(NodeStatus.unreachable(endpoint, problem), List.of(), new JsonObject(), Instant.now());
+        return new StatusReport(
+                NodeStatus.unreachable(endpoint, problem), List.of(), StatusResponse.NONE, "", Instant.now());
     }
 
     static StatusReport of(URI endpoint, JsonObject json) {
-        String id = Json.string(json, "id");
-        String name = Json.string(json, "name");
-        List<Member> members = Members.list(json);
-        boolean votes =
-                members.stream().filter(member -> member.id().equals(id)).allMatch(StatusReport::hasVote);
-        String slow = Json.string(json, "slow");
+        StatusResponse response = RecordJson.read(StatusResponse.class, json);
+        List<Member> members = Members.list(response.members());
+        boolean votes = members.stream()
+                .filter(member -> member.id().equals(response.id()))
+                .allMatch(StatusReport::hasVote);
+        String halted = json.has("halted") ? response.halted().orElse("") : haltOfRelease11(response);
+        String memory = response.store().map(store -> memory(store, votes)).orElse("");
         NodeStatus status = new NodeStatus(
                 endpoint,
-                id,
-                name.isEmpty() ? endpoint.toString() : name,
+                response.id(),
+                response.name().isEmpty() ? endpoint.toString() : response.name(),
                 votes,
                 true,
-                halted(json).isEmpty() ? memory(json, votes) : NodeStatus.HALTED,
-                Json.string(json, "role").toLowerCase(Locale.ROOT),
-                Json.number(json, "term"),
-                Json.number(json, "commitIndex"),
-                Json.number(json, "appliedIndex"),
-                Json.string(Json.object(json, "leader"), "id"),
+                halted.isEmpty() ? memory : NodeStatus.HALTED,
+                response.role().toLowerCase(Locale.ROOT),
+                response.term(),
+                response.commitIndex(),
+                response.appliedIndex(),
+                response.leader().map(LeaderInfo::id).orElse(""),
                 "",
-                Json.isTrue(json, "diskFull"),
-                slow.isEmpty() ? snapshotProgress(Json.object(json, "snapshot")) : "is slow: " + slow,
-                Json.has(json, "version") ? Json.string(json, "version") : FIRST_RELEASE);
-        return new StatusReport(status, members, json, Instant.now());
+                response.diskFull(),
+                response.slow().map(why -> "is slow: " + why).orElseGet(() -> progress(response.snapshot())),
+                response.version().isEmpty() ? FIRST_RELEASE : response.version());
+        return new StatusReport(status, members, response, halted, Instant.now());
     }
 
-    /** See {@link NodeStatus#ofNode}. */
-    StatusReport ofNode() {
-        return new StatusReport(status.ofNode(), members, json, receivedAt);
+    /** Release 1.1 has no field for a halt. Its halted node says in a sentence that it is about to stop, and knows no leader. */
+    private static String haltOfRelease11(StatusResponse response) {
+        boolean hasHalted = response.unready().orElse("").equals("the node is about to stop")
+                && response.leader().isEmpty();
+        return hasHalted ? "it was stopped, or its log says why" : "";
     }
 
-    /** Returns the data directory of the node, which has that of a group in {@code groups/NAME}; empty if unknown. */
-    String directory() {
-        String own = Json.string(disk(), "directory");
-        String group = Endpoint.groupPath(ownUrl());
-        return own.replace('\\', '/').endsWith(group) ? own.substring(0, own.length() - group.length()) : own;
-    }
-
-    /** Returns why the node has halted; empty if it runs. */
-    String halted() {
-        return halted(json);
-    }
-
-    /** A halted node of release 1.1 says only that it is about to stop, and knows no leader. */
-    private static String halted(JsonObject json) {
-        boolean isSilentHalt = !json.has("halted")
-                && Json.string(json, "unready").equals("the node is about to stop")
-                && !Json.has(Json.object(json, "leader"), "id");
-        return isSilentHalt ? "it was stopped, or its log says why" : Json.string(json, "halted");
-    }
-
-    private static String memory(JsonObject json, boolean votes) {
-        if (!votes && Json.isTrue(json, "heapTooSmall")) {
+    private static String memory(StatusResponse.Store store, boolean votes) {
+        if (!votes && store.heapTooSmall()) {
             return NodeStatus.TOO_SMALL;
         }
-        return Json.isTrue(json, "memoryFull")
-                ? "memory full"
-                : Json.isTrue(json, "memoryScarce") ? NodeStatus.MEMORY_SCARCE : "";
+        return store.memoryFull() ? "memory full" : store.memoryScarce() ? NodeStatus.MEMORY_SCARCE : "";
     }
 
-    private static String snapshotProgress(JsonObject snapshot) {
-        JsonObject receiving = Json.object(snapshot, "receiving");
-        if (Json.has(receiving, "index")) {
-            long total = Json.number(receiving, "totalBytes");
-            return NodeStatus.RECEIVES + Json.number(receiving, "index") + " from "
-                    + Json.string(receiving, "from") + ": " + Json.number(receiving, "bytes")
-                    + (total > 0 ? " of " + total : "") + " bytes";
+    private static String progress(StatusResponse.Snapshot snapshot) {
+        if (snapshot.receiving().isPresent()) {
+            StatusResponse.Receiving receiving = snapshot.receiving().get();
+            return NodeStatus.RECEIVES + receiving.index() + " from " + receiving.from() + ": " + receiving.bytes()
+                    + (receiving.totalBytes() > 0 ? " of " + receiving.totalBytes() : "") + " bytes";
         }
-        return Json.has(snapshot, "savingBytes")
-                ? "saves a snapshot: " + Json.number(snapshot, "savingBytes") + " bytes so far"
+        return snapshot.savingBytes().isPresent()
+                ? "saves a snapshot: " + snapshot.savingBytes().getAsLong() + " bytes so far"
                 : "";
     }
 
@@ -103,35 +87,30 @@ record StatusReport(NodeStatus status, List<Member> members, JsonObject json, In
         return member.isVoter() || member.kind().equals("leaving");
     }
 
-    /** Returns the text in a field of the status. */
-    String text(String field) {
-        return Json.string(json, field);
+    /** See {@link NodeStatus#ofNode}. */
+    StatusReport ofNode() {
+        return new StatusReport(status.ofNode(), members, response, halted, receivedAt);
     }
 
-    long number(String field) {
-        return Json.number(json, field);
-    }
-
-    boolean is(String field) {
-        return Json.isTrue(json, field);
-    }
-
-    JsonObject disk() {
-        return Json.object(json, "disk");
+    /** Returns the data directory of the node, which has that of a group in {@code groups/NAME}; empty if unknown. */
+    String directory() {
+        String own = response.disk().map(StatusResponse.Disk::directory).orElse("");
+        String group = Endpoint.groupPath(ownUrl());
+        return own.replace('\\', '/').endsWith(group) ? own.substring(0, own.length() - group.length()) : own;
     }
 
     /** Returns the node's own address; the one used to reach it if it sends none. */
     URI ownUrl() {
-        return Endpoint.member(text("url")).orElse(url());
+        return Endpoint.member(response.url()).orElse(url());
     }
 
     String clusterId() {
-        return text("clusterId");
+        return response.clusterId();
     }
 
     /** Returns how often its cluster was recovered from a lost majority. */
     long recoveries() {
-        return number("recoveries");
+        return response.recoveries();
     }
 
     boolean isReachable() {

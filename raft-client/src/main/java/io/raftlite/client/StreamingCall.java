@@ -1,10 +1,10 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
@@ -136,7 +136,7 @@ final class StreamingCall {
         long pollNanos = poll(timeout).toNanos();
         Deadline deadline = Deadline.in(timeout);
         Deadline oldDeadline = Deadline.in(oldTimeout);
-        CompletableFuture<JsonObject> status = CompletableFuture.completedFuture(new JsonObject());
+        CompletableFuture<StatusResponse> status = CompletableFuture.completedFuture(StatusResponse.NONE);
         long seenBytes = 0;
         try {
             while (!deadline.isOver()) {
@@ -214,32 +214,32 @@ final class StreamingCall {
         }
     }
 
-    /** Asks one node for its status; the result is empty if it sends none. */
-    static CompletableFuture<JsonObject> status(ClientContext cluster, URI node) {
+    /** Asks one node for its status; the result is {@link StatusResponse#NONE} if it sends none. */
+    static CompletableFuture<StatusResponse> status(ClientContext cluster, URI node) {
         return cluster.caller()
-                .get(node, "/api/v1/status", cluster.timeout())
-                .handle((response, failure) ->
-                        failure == null && response.isSuccess() ? response.json() : new JsonObject());
+                .get(node, StatusResponse.PATH, cluster.timeout())
+                .handle((response, failure) -> failure == null && response.isSuccess()
+                        ? RecordJson.read(StatusResponse.class, response.json())
+                        : StatusResponse.NONE);
     }
 
-    private boolean isWorking(JsonObject status, Deadline oldDeadline) {
-        if (!Json.has(status, "transfers")) {
-            return Json.has(status, "role") && !oldDeadline.isOver();
+    private boolean isWorking(StatusResponse status, Deadline oldDeadline) {
+        if (status.transfers().isEmpty()) {
+            return status.isFromNode() && !oldDeadline.isOver();
         }
-        if (Json.number(status, "transfers") == 0) {
+        if (status.transfers().getAsLong() == 0) {
             return false;
         }
         progress.accept(uploadBytes == 0 ? new Progress("the node copies its state", 0, 0) : restoring(status));
         return true;
     }
 
-    private static Progress restoring(JsonObject status) {
-        JsonObject restore = Json.object(status, "restoring");
-        long bytes = Json.number(restore, "bytes");
-        long totalBytes = Json.number(restore, "totalBytes");
-        if (bytes < totalBytes) {
-            return new Progress("replicating the backup", bytes, totalBytes);
+    private static Progress restoring(StatusResponse status) {
+        StatusResponse.Restoring restore = status.restoring().orElse(new StatusResponse.Restoring(0, 0));
+        if (restore.bytes() < restore.totalBytes()) {
+            return new Progress("replicating the backup", restore.bytes(), restore.totalBytes());
         }
-        return new Progress(totalBytes > 0 ? "the members read the backup" : "the node works on the backup", 0, 0);
+        return new Progress(
+                restore.totalBytes() > 0 ? "the members read the backup" : "the node works on the backup", 0, 0);
     }
 }

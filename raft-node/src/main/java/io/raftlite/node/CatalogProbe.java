@@ -1,10 +1,6 @@
 package io.raftlite.node;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.raftlite.Status;
-import io.raftlite.node.catalog.CatalogRoutes;
-import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
 import java.io.IOException;
@@ -68,7 +64,7 @@ final class CatalogProbe {
                 .distinct()
                 .toList();
         return Stream.concat(reports.stream(), ask(leaders).stream())
-                .filter(report -> report.text("clusterId").equals(cluster) && isSameLog(report, own))
+                .filter(report -> report.status().clusterId().equals(cluster) && isSameLog(report, own))
                 .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
                 .max(Comparator.comparingLong(CatalogProbe::applied).thenComparing(report -> showsRemoval(report, own)))
                 .flatMap(report -> list(report, showsRemoval(report, own)));
@@ -88,12 +84,12 @@ final class CatalogProbe {
     private static boolean isSameLog(PeerReport report, Status own) {
         long recoveries = own.configuration().recoveries();
         return recoveries > 0
-                ? report.number("recoveries", 0) == recoveries
-                : report.number("logId", 0) == own.configuration().logId();
+                ? report.status().recoveries() == recoveries
+                : report.status().logId() == own.configuration().logId();
     }
 
     private static long applied(PeerReport report) {
-        return report.number("appliedIndex", 0);
+        return report.status().appliedIndex();
     }
 
     /**
@@ -101,25 +97,23 @@ final class CatalogProbe {
      * this node too, it may be from before the node was added, so only the leader is believed.
      */
     private static boolean showsRemoval(PeerReport report, Status own) {
-        long index = report.number("configurationIndex", 0);
+        long index = report.status().configurationIndex();
         return index >= own.configurationIndex()
                 && index <= applied(report)
                 && report.lacksMember(own.self())
                 && (own.configuration().contains(own.self())
-                        || report.text("role").equals("leader"));
+                        || report.status().role().equals("leader"));
     }
 
     private Optional<Listing> list(PeerReport member, boolean isRemoved) {
         try {
             Map<String, String> ids = new HashMap<>();
-            JsonObject catalog = peers.get(Addresses.port(member.member()) + CatalogRoutes.GROUPS, LIST_TIMEOUT);
-            for (JsonElement element : catalog.getAsJsonArray("groups")) {
-                JsonObject group = element.getAsJsonObject();
-                ids.put(group.get("name").getAsString(), group.get("id").getAsString());
-            }
+            peers.catalog(member.member(), LIST_TIMEOUT).groups().forEach(group -> ids.put(group.name(), group.id()));
             // A member that has restarted since its status may list the groups of an earlier index.
-            boolean isSameStart =
-                    peers.status(member.member()).text(PeerReport.START_ID).equals(member.text(PeerReport.START_ID));
+            boolean isSameStart = peers.status(member.member())
+                    .status()
+                    .startId()
+                    .equals(member.status().startId());
             return isSameStart ? Optional.of(new Listing(ids, isRemoved)) : Optional.empty();
         } catch (IOException | RuntimeException failure) {
             logger.debug("[GROUP] {} does not list the groups", member.member(), failure);

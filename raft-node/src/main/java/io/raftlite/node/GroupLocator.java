@@ -14,6 +14,8 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupsResponse;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -63,20 +65,24 @@ final class GroupLocator {
     }
 
     /** Lists the groups that run here, and the nodes that may have others. */
-    JsonBuilder list() {
-        List<JsonBuilder> all = groups.all().entrySet().stream()
-                .map(group -> describe(group.getKey(), group.getValue()))
-                .toList();
-        return new JsonBuilder()
-                .put("id", host.config().self().value())
-                .put("name", host.config().name())
-                .put("groups", all)
-                .put("nodes", List.copyOf(nodes()))
-                .put("catalogIndex", catalog.map(own -> own.state().index()));
+    GroupsResponse list() {
+        return list(Optional.empty());
+    }
+
+    private GroupsResponse list(Optional<Map<String, String>> states) {
+        return new GroupsResponse(
+                host.config().self().value(),
+                host.config().name(),
+                groups.all().entrySet().stream()
+                        .map(group -> describe(group.getKey(), group.getValue()))
+                        .toList(),
+                List.copyOf(nodes()),
+                catalog.stream().mapToLong(own -> own.state().index()).findAny(),
+                states);
     }
 
     /** Adds which nodes are down or drained. It asks them, because a follower does not notice the end of another follower. */
-    CompletableFuture<JsonBuilder> listAndProbe() {
+    CompletableFuture<GroupsResponse> listAndProbe() {
         Map<String, CompletableFuture<String>> states = new TreeMap<>();
         for (String port : nodes()) {
             states.put(
@@ -90,30 +96,28 @@ final class GroupLocator {
         }
         return CompletableFuture.allOf(states.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(done -> {
-                    JsonBuilder json = new JsonBuilder();
-                    states.forEach((port, state) -> json.put(port, state.join()));
-                    return list().put("states", json);
+                    Map<String, String> known = new TreeMap<>();
+                    states.forEach((port, state) -> known.put(port, state.join()));
+                    return list(Optional.of(known));
                 });
     }
 
-    private JsonBuilder describe(String name, RaftNode group) {
+    private GroupsResponse.Group describe(String name, RaftNode group) {
         Status status = group.status();
         MembershipView names = new MembershipView(group);
-        List<JsonBuilder> members = status.configuration().members().stream()
-                .map(member -> new JsonBuilder()
-                        .put("id", member.id().value())
-                        .put("name", names.name(member.id()))
-                        .put("url", Addresses.port(member.address())))
+        List<GroupNode> members = status.configuration().members().stream()
+                .map(member ->
+                        new GroupNode(member.id().value(), names.name(member.id()), Addresses.port(member.address())))
                 .toList();
-        return new JsonBuilder()
-                .put("name", name)
-                .put("url", group.config().advertise())
-                .put("role", status.role())
-                .put("term", status.term())
-                .put("leader", names.leader())
-                .put("halted", group.stopped().isCompletedExceptionally())
-                .put("orphan", inventory.isOrphan(name))
-                .put("members", members);
+        return new GroupsResponse.Group(
+                name,
+                group.config().advertise().toString(),
+                status.role().toString(),
+                status.term(),
+                names.leader(),
+                group.stopped().isCompletedExceptionally(),
+                inventory.isOrphan(name),
+                members);
     }
 
     /** Returns the ports of all nodes that this one knows. The settings may name replaced ones, so the catalog overrules them. */

@@ -127,8 +127,8 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
     private boolean isAbandoned(GroupEntry group) {
         return !group.isFounded()
                 && group.founders().values().stream().allMatch(port -> status(port, group.name())
-                        .filter(report ->
-                                report.text("clusterId").equals(group.id()) && report.number("firstLogIndex", 0) == 1)
+                        .filter(report -> report.status().clusterId().equals(group.id())
+                                && report.status().firstLogIndex() == 1)
                         .isPresent());
     }
 

@@ -1,21 +1,18 @@
 package io.raftlite.node;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.PeriodicChecks;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.OwnerOnlyFiles;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.protocol.DrainResponse;
+import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,28 +137,21 @@ final class LeadershipDrain implements DrainRoutes.Node {
     }
 
     @Override
-    public JsonBuilder describe() {
-        return new JsonBuilder()
-                .put("drained", isDrained)
-                .put("leads", led().count())
-                .put("takesLeadership", takesLeadership())
-                .put(
-                        "pinned",
-                        led().filter(group -> group.engine.pin().holds(group.engine.status()))
-                                .map(Group::name)
-                                .sorted()
-                                .toList());
+    public DrainResponse describe() {
+        List<String> pinned = led().filter(group -> group.engine.pin().holds(group.engine.status()))
+                .map(Group::name)
+                .sorted()
+                .toList();
+        return new DrainResponse(isDrained, led().count(), takesLeadership(), pinned);
     }
 
     /** Asks the node of a member; empty if it does not respond. Blocks. */
     Optional<Peer> ask(URI member) {
         try {
-            JsonObject json = peers.get(member.resolve(DrainRoutes.PATH).toString(), TIMEOUT);
-            JsonArray pinned = json.get("pinned") instanceof JsonArray names ? names : new JsonArray();
-            return Optional.of(new Peer(
-                    new JsonPrimitive(true).equals(json.get("drained")),
-                    new JsonPrimitive(true).equals(json.get("takesLeadership")),
-                    pinned.asList().stream().map(JsonElement::getAsString).collect(Collectors.toSet())));
+            DrainResponse node = RecordJson.read(
+                    DrainResponse.class,
+                    peers.get(member.resolve(DrainResponse.PATH).toString(), TIMEOUT));
+            return Optional.of(new Peer(node.drained(), node.takesLeadership(), Set.copyOf(node.pinned())));
         } catch (PeerApiClient.RefusedException ofRelease11) {
             return Optional.of(new Peer(false, true, Set.of()));
         } catch (IOException silent) {

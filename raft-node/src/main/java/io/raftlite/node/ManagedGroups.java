@@ -478,7 +478,8 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     public OptionalLong logIdAt(String port, String group) {
         try {
             String member = Addresses.inGroup(URI.create(port), group).toString();
-            return OptionalLong.of(host.security().peers().status(member).number("logId", 0));
+            return OptionalLong.of(
+                    host.security().peers().status(member).status().logId());
         } catch (PeerApiClient.RefusedException noSuchGroup) {
             return OptionalLong.of(0);
         } catch (IOException unreachable) {

@@ -233,7 +233,7 @@ final class MultiGroupRoutes implements ResponseContext {
 
     private CompletableFuture<ApiResponse> list(ApiRequest request) {
         return (request.has(Parameter.ALL) ? locator.listAndProbe() : completedFuture(locator.list()))
-                .thenApply(JsonBuilder::response);
+                .thenApply(ApiResponse::json);
     }
 
     private CompletableFuture<ApiResponse> readiness(ApiRequest request) {

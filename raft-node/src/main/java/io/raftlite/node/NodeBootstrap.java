@@ -1,7 +1,5 @@
 package io.raftlite.node;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
@@ -11,7 +9,6 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.node.backup.InitialBackup;
 import io.raftlite.node.catalog.Catalog;
-import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.StagedPlan;
@@ -22,6 +19,10 @@ import io.raftlite.node.storage.DirectoryRecovery;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.StorageException;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.RecordJson;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
@@ -74,7 +75,7 @@ final class NodeBootstrap {
             Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
             requireFixed(config, contact, peers);
             return birth;
-        } catch (IOException | IllegalStateException | NullPointerException failure) {
+        } catch (IOException failure) {
             throw new NodeException(
                     "--join: " + contact + " does not say which cluster it belongs to (" + failure.getMessage()
                             + "); name the address of a running node",
@@ -89,9 +90,9 @@ final class NodeBootstrap {
         if (group.isEmpty() || group.equals(Catalog.NAME)) {
             return;
         }
-        JsonObject catalog;
+        CatalogResponse catalog;
         try {
-            catalog = peers.get(Addresses.port(contact.toString()) + CatalogRoutes.GROUPS, JOIN_TIMEOUT);
+            catalog = peers.catalog(contact.toString(), JOIN_TIMEOUT);
         } catch (PeerApiClient.RefusedException refused) {
             if (refused.status() >= 500) {
                 // The contact may have a catalog that has no leader now.
@@ -101,22 +102,17 @@ final class NodeBootstrap {
         }
         // A recovery changes the cluster id, so the name counts. A copy that was deleted or moved away may still run at
         // the contact.
-        if (has(catalog, "groups", "name", group) || has(catalog, "leftovers", "group", group)) {
+        if (!catalog.entry(group).isEmpty()) {
             throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
                     + " program can start it by itself; delete that one, or rename this one");
         }
-    }
-
-    private static boolean has(JsonObject catalog, String list, String field, String value) {
-        return catalog.getAsJsonArray(list).asList().stream()
-                .anyMatch(one -> one.getAsJsonObject().get(field).getAsString().equals(value));
     }
 
     /** Like {@link #learn}, for a node that has data; empty if there is no response soon. */
     private static Optional<Birth> ask(NodeConfig config, PeerApiClient peers) {
         try {
             return Optional.of(learn(config, config.join().orElseThrow(), peers, SHORT_TIMEOUT));
-        } catch (IOException | IllegalStateException | NullPointerException unknown) {
+        } catch (IOException unknown) {
             return Optional.empty();
         }
     }
@@ -124,14 +120,18 @@ final class NodeBootstrap {
     private static Birth learn(NodeConfig config, URI contact, PeerApiClient peers, Duration timeout)
             throws IOException {
         try {
-            JsonObject cluster = peers.get(contact + "/api/v1/cluster", timeout);
+            ClusterResponse cluster =
+                    RecordJson.read(ClusterResponse.class, peers.get(contact + ClusterResponse.PATH, timeout));
+            if (cluster.clusterId().isEmpty()) {
+                throw new IOException("its response has no cluster id");
+            }
             // In the simple form, the id of every member is its address.
             boolean simple = true;
             // A node of release 1.1 that joined a group took an id with its path. Clients of 1.1 expect that if all
             // have one.
             boolean hasPaths = true;
-            for (JsonElement element : cluster.getAsJsonArray("members")) {
-                String id = element.getAsJsonObject().get("id").getAsString();
+            for (MemberInfo other : cluster.members()) {
+                String id = other.id();
                 simple &= Addresses.isAddress(id);
                 hasPaths &= id.contains("/groups/");
             }
@@ -139,11 +139,7 @@ final class NodeBootstrap {
             String address = hasPaths ? member : Addresses.port(member);
             boolean isNamed = !Addresses.isAddress(config.self().value());
             NodeId self = isNamed ? config.self() : NodeId.of(simple ? address : nodeName(config));
-            return new Birth(
-                    cluster.get("name").getAsString(),
-                    cluster.get("clusterId").getAsString(),
-                    self,
-                    Configuration.EMPTY);
+            return new Birth(cluster.name(), cluster.clusterId(), self, Configuration.EMPTY);
         } catch (PeerApiClient.RefusedException refused) {
             throw new IOException(
                     refused.status() == StatusCodes.UNAUTHORIZED

@@ -3,11 +3,11 @@ package io.raftlite.node;
 import io.raftlite.http.Security;
 import io.raftlite.node.access.AuthenticationFilter;
 import io.raftlite.node.access.TokenFile;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.ShellWord;
+import io.raftlite.protocol.StatusResponse;
 import io.raftlite.tls.PublicCas;
 import io.raftlite.tls.Tls;
 import io.raftlite.tls.TlsFiles;
@@ -150,12 +150,12 @@ final class NodeSecurity implements AutoCloseable {
         return first().map(certificate -> certificate.getNotAfter().toInstant());
     }
 
-    NodeReport.Protection protection() {
-        return new NodeReport.Protection(
-                !isPlainServed(),
-                config.tuning().tokens().isPresent(),
-                !Addresses.isLoopback(config.bind()),
-                expires());
+    /** Returns who can use the node. */
+    StatusResponse.Security status() {
+        boolean hasTls = !isPlainServed();
+        boolean hasTokens = config.tuning().tokens().isPresent();
+        boolean isOpen = !Addresses.isLoopback(config.bind()) && !(hasTls && hasTokens);
+        return new StatusResponse.Security(hasTls, hasTokens, isOpen, expires());
     }
 
     /** Returns the files that only the node's user should be able to read. */
@@ -178,13 +178,13 @@ final class NodeSecurity implements AutoCloseable {
 
     /** Warns about an open port and readable secrets. */
     void warnIfExposed() {
-        NodeReport.Protection protection = protection();
-        if (protection.isOpen()) {
+        StatusResponse.Security protection = status();
+        if (protection.open()) {
             List<String> missing = new ArrayList<>();
-            if (!protection.isEncrypted()) {
+            if (!protection.tls()) {
                 missing.add("--tls-cert, --tls-key and --tls-ca");
             }
-            if (!protection.hasTokens()) {
+            if (!protection.tokens()) {
                 missing.add("--tokens");
             }
             logger.warn(

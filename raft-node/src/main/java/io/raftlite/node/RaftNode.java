@@ -8,11 +8,9 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.http.Security;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
-import io.raftlite.node.api.StatusHandlers;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.BackupTrial;
@@ -95,7 +93,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     private final NodeSecurity security;
     private final Birth birth;
     private final Optional<DataDirectory> directory;
-    private final Optional<MachineReport> machineReport;
+    private final NodeReport report;
     private final NodeStateMachine machine;
     private final NodeBackups backups;
     private final Optional<BackupSchedule> schedule;
@@ -110,7 +108,6 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     private final EventFeed feed;
     private final AccessDeniedLog refusals;
     private final CommonVersion version;
-    private final boolean foundsAlone;
     /** Started by the first call of {@link #commonVersion}, which most programs never make. */
     private final Supplier<SerialTask> versionCheck;
 
@@ -132,9 +129,6 @@ public final class RaftNode implements ServedNode, AutoCloseable {
             int commandVersion,
             Optional<NodeBootstrap.CatalogIdentity> given) {
         this.config = config;
-        // The catalog decides who founds its groups.
-        this.foundsAlone =
-                given.isEmpty() && config.join().isEmpty() && config.members().size() == 1;
         this.refusals = new AccessDeniedLog(config.name());
         this.host = host;
         this.security = host.security();
@@ -147,7 +141,6 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 config.spoolDirectory(),
                 config.inMemory(),
                 () -> directory.isPresent() && directory.get().log().isFull());
-        this.machineReport = Optional.of(machine instanceof MachineReport report ? report : this.machine.restorable());
         this.completer = new FutureCompleter(host.callbacks());
         boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
                 .isPresent();
@@ -162,9 +155,26 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 lifecycle,
                 isFromBackup);
         completer.setApplier(engine::applierThread);
+        // The catalog takes no restore, so its backups would be useless.
+        this.schedule = machine instanceof Catalog ? Optional.empty() : host.backupSchedule(config);
+        // The catalog decides who founds its groups.
+        boolean foundsAlone =
+                given.isEmpty() && config.join().isEmpty() && config.members().size() == 1;
+        this.report = new NodeReporter(
+                this,
+                host,
+                config,
+                birth,
+                engine,
+                lifecycle,
+                this.machine,
+                directory,
+                schedule,
+                foundsAlone,
+                () -> awaitsSpace);
         this.member = new LocalMember(
                 config.name(),
-                MachineReport.digestVersion(machineReport),
+                report.digestVersion(),
                 config.advertise(),
                 birth.cluster(),
                 engine.monitor()::published,
@@ -195,8 +205,6 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 host.diskBudget(),
                 engine::logTimeMillis,
                 () -> host.catalogFields(config));
-        // The catalog takes no restore, so its backups would be useless.
-        this.schedule = machine instanceof Catalog ? Optional.empty() : host.backupSchedule(config);
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);
         engine.monitor().follow(status -> {
             hooks.publish(status);
@@ -204,7 +212,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         });
         this.version = new CommonVersion(security.peers(), this::status, commandVersion);
         this.versionCheck = new Lazy<>(() -> everySecond("the check of versions", version::mayRise, version::refresh));
-        StatusHandlers.started();
+        NodeReporter.started();
         // When a node halts, its open calls fail at once.
         lifecycle.onStop(calls::close);
         lifecycle.onStop(requests::close);
@@ -647,30 +655,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Override
     @Deprecated
     public NodeReport report() {
-        return new NodeReport(
-                config.name(),
-                config.advertise(),
-                birth.clusterName(),
-                birth.cluster(),
-                config.electionTimeout(),
-                engine.transport().peers(),
-                directory.filter(DataDirectory::lacksRoom).isPresent()
-                        || (awaitsSpace && host.diskBudget().isExhausted()),
-                engine::snapshotReport,
-                engine.meters().slowness().explanation(System.nanoTime()),
-                engine.meters().taskFailures().explanation(System.nanoTime()),
-                schedule.map(BackupSchedule::last),
-                schedule.flatMap(BackupSchedule::failure),
-                lifecycle.cause().map(String::valueOf),
-                awaitsSpace,
-                security.protection(),
-                machineReport,
-                host.diskBudget(),
-                host.drain(),
-                host.recovery().coordinator()::routes,
-                host.recovery().awaitsRestart(config),
-                foundsAlone,
-                config.tuning().isStandby());
+        return report;
     }
 
     @Override

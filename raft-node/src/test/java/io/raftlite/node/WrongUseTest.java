@@ -134,7 +134,7 @@ class WrongUseTest {
         try (RaftNode halted = RaftNode.start(config, broken)) {
             CompletableFuture<Applied> last = halted.submit(ONE, new Origin.Anonymous());
             last.get(60, TimeUnit.SECONDS);
-            assertThat(halted.served().report().halted()).isEmpty();
+            assertThat(halted.served().report().status().halted()).isEmpty();
             halted.halt(new AssertionError("as the test wants it"));
 
             assertThatThrownBy(() -> halted.stopped().get(60, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
@@ -149,7 +149,8 @@ class WrongUseTest {
                     .forEach(future -> assertThatThrownBy(() -> future.get(60, TimeUnit.SECONDS))
                             .hasCauseInstanceOf(RaftException.NodeStopped.class)
                             .hasMessageContaining("as the test wants it"));
-            assertThat(halted.served().report().halted()).hasValue("java.lang.AssertionError: as the test wants it");
+            assertThat(halted.served().report().status().halted())
+                    .hasValue("java.lang.AssertionError: as the test wants it");
             assertThat(halted.served().obstacle()).isEqualTo("the node has halted");
         }
     }

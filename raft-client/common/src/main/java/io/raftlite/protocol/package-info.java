@@ -1,6 +1,10 @@
 /**
  * What clients and nodes say to each other, written once for both sides.
  *
+ * <p>The records named {@code …Response} are bodies of the HTTP API. A node creates them, {@link
+ * io.raftlite.protocol.RecordJson} writes and reads them, and {@code openapi.json} documents them. The name of a component is
+ * the name of a released field, so it must not change.
+ *
  * <p>Internal: it may change with every version.
  */
 @NullMarked

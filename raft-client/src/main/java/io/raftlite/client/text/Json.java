@@ -5,8 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.raftlite.common.BoundedJson;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -83,14 +81,6 @@ public final class Json {
 
     public static OptionalLong optionalNumber(JsonObject parent, String name) {
         return has(parent, name) ? OptionalLong.of(number(parent, name)) : OptionalLong.empty();
-    }
-
-    public static Optional<Instant> instant(JsonObject parent, String name) {
-        try {
-            return Optional.of(Instant.parse(string(parent, name)));
-        } catch (DateTimeException unknownForm) {
-            return Optional.empty();
-        }
     }
 
     public static boolean isTrue(JsonObject parent, String name) {

@@ -15,6 +15,9 @@ import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
+import io.raftlite.protocol.DigestResponse;
+import io.raftlite.protocol.MembersResponse;
+import io.raftlite.protocol.TransferResponse;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,13 +60,12 @@ public final class AdminHandlers {
 
     private ApiResponse configuration() {
         Status status = node.status();
-        return new JsonBuilder()
-                .put("index", status.configurationIndex())
-                .put("joint", status.configuration().isJoint())
-                .put("voters", status.configuration().voters().size())
-                .put("leader", members.leader())
-                .put("members", members.describe(status))
-                .response();
+        return ApiResponse.json(new MembersResponse(
+                status.configurationIndex(),
+                status.configuration().isJoint(),
+                status.configuration().voters().size(),
+                members.leader(),
+                members.describe(status)));
     }
 
     CompletableFuture<ApiResponse> changeMembers(ApiRequest request) {
@@ -129,7 +131,7 @@ public final class AdminHandlers {
                 ? node.report().drain().isDrained()
                 : members.url(member)
                         .flatMap(url -> node.peers().tryStatus(url.toString()))
-                        .filter(report -> report.text("drained").equals("true"))
+                        .filter(report -> report.status().drained())
                         .isPresent();
     }
 
@@ -142,10 +144,8 @@ public final class AdminHandlers {
     }
 
     private ApiResponse leader() {
-        return new JsonBuilder()
-                .put("leader", members.leader())
-                .put("term", node.status().term())
-                .response();
+        return ApiResponse.json(
+                new TransferResponse(members.leader(), node.status().term()));
     }
 
     /** Transfers leadership, and waits until the new leader is known. */
@@ -170,7 +170,7 @@ public final class AdminHandlers {
         return new JsonBuilder()
                 .put("index", applied.index())
                 .put("term", applied.term())
-                .put("bytes", node.report().snapshot().get().sizeBytes())
+                .put("bytes", node.report().snapshot().bytes())
                 .response();
     }
 
@@ -184,12 +184,12 @@ public final class AdminHandlers {
     /** Never forwarded: members that have the same data give the same response. */
     CompletableFuture<ApiResponse> digest(ApiRequest request) {
         long index = request.number(Parameter.INDEX, node.status().appliedIndex(), 0, EntryId.MAX);
-        return gateway.readHere(() -> node.digest(index).thenApply(sha256 -> new JsonBuilder()
-                .put("index", index)
-                .put("sha256", sha256)
-                .put("appliedIndex", node.status().appliedIndex())
-                .put("version", MachineReport.digestVersion(node.report().machine()))
-                .response()));
+        return gateway.readHere(() -> node.digest(index)
+                .thenApply(sha256 -> ApiResponse.json(new DigestResponse(
+                        index,
+                        sha256,
+                        node.status().appliedIndex(),
+                        node.report().digestVersion()))));
     }
 
     CompletableFuture<ApiResponse> backup(ApiRequest request) {

@@ -38,9 +38,9 @@ final class DiagnosticHandlers {
 
     static ApiResponse clients(ServedNode node, ApiRequest request) {
         ResourceUsage used = node.resources();
-        Optional<MachineReport> machine = node.report().machine();
+        Optional<StoreReport> store = node.report().store();
         JsonBuilder reads = new JsonBuilder();
-        machine.ifPresent(store -> store.reads().forEach(reads::put));
+        store.ifPresent(own -> own.reads().forEach(reads::put));
         // Connections belong to no group, so their addresses are those of all tenants.
         Map<String, Integer> addresses = request.sender().rights().isAdminOfAllGroups()
                 ? ConnectionLimit.ofProcess().addresses()
@@ -51,9 +51,7 @@ final class DiagnosticHandlers {
                 .limit(MAX_ADDRESSES)
                 .map(client -> new JsonBuilder().put("address", client.getKey()).put("connections", client.getValue()))
                 .toList();
-        long watches = machine.flatMap(MachineReport::size)
-                .map(MachineReport.Size::watchers)
-                .orElse(0L);
+        long watches = store.map(own -> own.size().watchers()).orElse(0L);
         return new JsonBuilder()
                 .put("connections", ConnectionLimit.ofProcess().open())
                 .put("requests", used.openRequests())

@@ -1,16 +1,16 @@
 package io.raftlite.node.api;
 
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.protocol.DrainResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** The routes that drain a node, and say whether it takes leaderships. They are at the port itself, and never forwarded. */
 public final class DrainRoutes {
-    public static final String PATH = "/api/v1/drain";
+    public static final String PATH = DrainResponse.PATH;
 
     /** The node with all its groups. The methods may block on the disk. */
     public interface Node {
@@ -18,7 +18,7 @@ public final class DrainRoutes {
 
         void setDrained(boolean isDrained);
 
-        JsonBuilder describe();
+        DrainResponse describe();
     }
 
     private DrainRoutes() {}
@@ -40,6 +40,6 @@ public final class DrainRoutes {
 
     private static CompletableFuture<ApiResponse> respond(Node node, Executor background, Runnable change) {
         return CompletableFuture.runAsync(change, background)
-                .thenApplyAsync(done -> node.describe().response(), background);
+                .thenApplyAsync(done -> ApiResponse.json(node.describe()), background);
     }
 }

@@ -5,15 +5,17 @@ import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.node.http.AccessDeniedLog;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.MemberInfo;
 import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -94,18 +96,16 @@ public final class MembershipView implements ResponseContext {
     }
 
     @Override
-    public Optional<JsonBuilder> leader() {
+    public Optional<LeaderInfo> leader() {
         NodeId leader = node.status().leader();
         return leader.isNone() || hidesLeader
                 ? Optional.empty()
-                : Optional.of(new JsonBuilder()
-                        .put("id", leader.value())
-                        .put("name", name(leader))
-                        .put("url", url(leader)));
+                : Optional.of(
+                        new LeaderInfo(leader.value(), name(leader), url(leader).map(URI::toString)));
     }
 
     /** Describes all members. Only a leader can report the progress of the others. */
-    List<JsonBuilder> describe(Status status) {
+    public List<MemberInfo> describe(Status status) {
         Map<NodeId, PeerStatus> reached = new TreeMap<>();
         node.report().peers().forEach(peer -> reached.put(peer.id(), peer));
         return status.configuration().members().stream()
@@ -113,33 +113,31 @@ public final class MembershipView implements ResponseContext {
                 .toList();
     }
 
-    private JsonBuilder describe(Status status, Member member, @Nullable PeerStatus peer) {
+    private MemberInfo describe(Status status, Member member, @Nullable PeerStatus connection) {
         boolean self = member.id().equals(status.self());
-        String refusal = peer == null ? "" : peer.lastRefusal();
-        JsonBuilder json = new JsonBuilder()
-                .put("id", member.id().value())
-                .put("name", name(member.id()))
-                .put("url", member.address())
-                .put("kind", member.kind().name().toLowerCase(Locale.ROOT))
-                .put("self", self)
-                .put("leader", member.id().equals(status.leader()))
-                .put("reachable", self || (peer != null && peer.reachable()))
-                .putIf(!refusal.isEmpty(), "refusal", refusal)
-                .putIf(peer != null && peer.upgradeRefused(), "upgradeRefused", true);
-        if (self) {
-            return json.add(progress(status, status.durableIndex(), 0)).put("appliedIndex", status.appliedIndex());
-        }
-        for (Status.Peer known : status.peers()) {
-            if (known.id().equals(member.id())) {
-                json.add(progress(status, known.matchIndex(), known.silenceNanos()));
-                known.appliedIndex().ifPresent(index -> json.put("appliedIndex", index));
-                json.put("installing", known.installing());
-                if (member.kind() == Member.Kind.JOINING) {
-                    json.put("waitsFor", whyNoVote(status, known));
-                }
-            }
-        }
-        return json;
+        Optional<Status.Peer> peer = status.peers().stream()
+                .filter(known -> !self && known.id().equals(member.id()))
+                .findAny();
+        return new MemberInfo(
+                member.id().value(),
+                name(member.id()),
+                member.address(),
+                member.kind().name().toLowerCase(Locale.ROOT),
+                self,
+                member.id().equals(status.leader()),
+                self || (connection != null && connection.reachable()),
+                connection == null ? "" : connection.lastRefusal(),
+                connection != null && connection.upgradeRefused(),
+                self
+                        ? progress(status, status.durableIndex(), 0)
+                        : peer.flatMap(known -> progress(status, known.matchIndex(), known.silenceNanos())),
+                self
+                        ? OptionalLong.of(status.appliedIndex())
+                        : peer.map(Status.Peer::appliedIndex).orElse(OptionalLong.empty()),
+                peer.map(Status.Peer::installing),
+                peer.filter(known -> member.kind() == Member.Kind.JOINING)
+                        .map(joining -> whyNoVote(status, joining))
+                        .orElse(""));
     }
 
     private String whyNoVote(Status status, Status.Peer joining) {
@@ -157,13 +155,11 @@ public final class MembershipView implements ResponseContext {
         return peer.silenceNanos() > node.report().electionTimeout().toNanos();
     }
 
-    private static JsonBuilder progress(Status status, long matchIndex, long lastContactNanos) {
+    private static Optional<MemberInfo.Progress> progress(Status status, long matchIndex, long lastContactNanos) {
         // A new leader does not know the progress of a member that has not responded yet.
         return lastContactNanos == Long.MAX_VALUE
-                ? new JsonBuilder()
-                : new JsonBuilder()
-                        .put("matchIndex", matchIndex)
-                        .put("lag", status.lastIndex() - matchIndex)
-                        .put("lastContactMillis", TimeUnit.NANOSECONDS.toMillis(lastContactNanos));
+                ? Optional.empty()
+                : Optional.of(new MemberInfo.Progress(
+                        matchIndex, status.lastIndex() - matchIndex, TimeUnit.NANOSECONDS.toMillis(lastContactNanos)));
     }
 }

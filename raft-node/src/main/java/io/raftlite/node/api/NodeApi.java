@@ -10,6 +10,8 @@ import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.threads.Lazy;
+import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.StatusResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ public final class NodeApi implements HttpHandler {
         // An administrator of one group must not drain or recover the others.
         boolean isPlain = Addresses.groupAt(node.report().url()).isEmpty();
         List<Route> drain = isPlain ? DrainRoutes.of(node.report().drain(), node.background()) : List.of();
-        List<Route> recovery = isPlain ? node.report().recovery().apply(new MembershipView(node)) : List.of();
+        List<Route> recovery = isPlain ? node.report().recoveryRoutes(new MembershipView(node)) : List.of();
         return Stream.of(own.stream(), kept, drain.stream(), recovery.stream())
                 .flatMap(part -> part)
                 .toList();
@@ -84,8 +86,8 @@ public final class NodeApi implements HttpHandler {
                         machine::read,
                         Parameter.CONSISTENCY,
                         Parameter.MIN_INDEX),
-                new Route(Permission.READ, "GET", "/api/v1/status", blocking(node, request -> status.status())),
-                new Route(Permission.READ, "GET", "/api/v1/cluster", status::cluster),
+                new Route(Permission.READ, "GET", StatusResponse.PATH, blocking(node, request -> status.status())),
+                new Route(Permission.READ, "GET", ClusterResponse.PATH, status::cluster),
                 new Route(
                         Permission.READ,
                         "GET",

@@ -40,7 +40,7 @@ public interface ServedNode {
     /** Returns where a member was reached last, or its address in the configuration. */
     Optional<URI> address(NodeId member);
 
-    /** Returns the part of the status that is not in {@link #status}. */
+    /** Returns what the node knows beyond {@link #status}. */
     NodeReport report();
 
     /** Returns what the node uses of its machine; reads the disk. */

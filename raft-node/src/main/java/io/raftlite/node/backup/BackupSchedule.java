@@ -1,7 +1,6 @@
 package io.raftlite.node.backup;
 
 import io.raftlite.Status;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.BackupDirectory.Item;
 import io.raftlite.protocol.BackupHeader;
@@ -120,11 +119,7 @@ public final class BackupSchedule {
     }
 
     private static boolean isEmpty(ServedNode source) {
-        return source.report()
-                .machine()
-                .flatMap(MachineReport::size)
-                .filter(size -> size.keys() == 0)
-                .isPresent();
+        return source.report().store().filter(store -> store.size().keys() == 0).isPresent();
     }
 
     /**

@@ -1,11 +1,9 @@
 package io.raftlite.node.backup;
 
-import com.google.gson.JsonObject;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.RestorableMachine.Completion;
 import io.raftlite.node.calls.Calls;
@@ -221,9 +219,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         long stateBytes = database.isPresent() ? 0 : stateBytes();
         Map<NodeId, PeerReport> others = askOthers();
         others.forEach((id, report) -> {
-            if (hasFiles
-                    && !report.json().isEmpty()
-                    && !report.text(RestorableMachine.DATABASE).equals("true")) {
+            if (hasFiles && report.hasResponded() && !report.status().database()) {
                 throw RestoreCapacity.refusal("the backup has the files of a database, and the member " + node.name(id)
                         + " runs a program without one; upgrade it, or remove it");
             }
@@ -253,7 +249,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                         member.id(),
                         node.peers()
                                 .tryStatus(member.address(), STATUS_TIMEOUT)
-                                .orElseGet(() -> new PeerReport(member.address(), new JsonObject(), 0)));
+                                .orElseGet(() -> PeerReport.none(member.address())));
             }
         }
         return reports;
@@ -345,11 +341,6 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                 new RestoreCapacity(node, restorable, space).requireDisks(askOthers(), 2 * backupBytes, 0);
             }
         }
-    }
-
-    /** Returns the fields about restores in the node's status. */
-    public MachineReport report() {
-        return restorable;
     }
 
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */

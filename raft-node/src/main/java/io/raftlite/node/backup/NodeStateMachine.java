@@ -1,6 +1,6 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.node.api.MachineReport;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -55,7 +56,12 @@ public final class NodeStateMachine implements StateMachine {
 
     /** Returns whether this node has too little memory for the state to be given a vote. Thread-safe. */
     public boolean isTooSmall() {
-        return application instanceof MachineReport report && report.isTooSmall();
+        return application instanceof StoreReport store && store.isTooSmall();
+    }
+
+    /** Returns the figures of the key-value store, if that is the state machine. */
+    public Optional<StoreReport> store() {
+        return application instanceof StoreReport store ? Optional.of(store) : Optional.empty();
     }
 
     /** Returns whether this machine has applied a command, or read a snapshot, since the node started. Thread-safe. */

@@ -1,11 +1,9 @@
 package io.raftlite.node.backup;
 
-import com.google.gson.stream.JsonWriter;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
-import io.raftlite.node.members.PeerReport;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -19,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,13 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>The received chunks are part of the state, and wait in a {@link RestoreSpool}. There is at most one restore: a new one
  * replaces an unfinished one. Without a restore, commands, results and snapshots are exactly the machine's own.
  */
-public final class RestorableMachine implements StateMachine, MachineReport {
+public final class RestorableMachine implements StateMachine {
     private static final Logger logger = LoggerFactory.getLogger(RestorableMachine.class);
-
-    /** The field of the status with the maximum size of a backup, at a member that keeps the chunks in its heap. */
-    static final String LIMIT = "restoreLimitBytes";
-    /** The field of the status that says whether the state is in a database. */
-    static final String DATABASE = "database";
 
     /**
      * The result of the last command of a restore.
@@ -137,25 +131,26 @@ public final class RestorableMachine implements StateMachine, MachineReport {
         return !(machine instanceof TypedMachine || machine instanceof SelfRestoringMachine || hasDatabase());
     }
 
-    @Override
+    /** Returns whether the state is in the database of a {@link io.raftlite.replica.DurableStateMachine}. */
     public boolean hasDatabase() {
         return machine instanceof DurableState;
     }
 
-    @Override
-    public void write(JsonWriter json) throws IOException {
-        if (isInMemory) {
-            json.name(LIMIT).value(limitBytes());
-        }
-        json.name(DATABASE).value(hasDatabase());
-        json.name(PeerReport.COMMAND_VERSION).value(machine.commandVersion());
-        PendingRestore restore = pending;
-        if (restore != null) {
-            json.name("restoring").beginObject();
-            json.name("bytes").value(restore.bytes());
-            json.name("totalBytes").value(isReplacing ? restore.bytes() : restore.maxBytes());
-            json.endObject();
-        }
+    /** Returns the maximum size of a backup if this member keeps the chunks in its heap. */
+    public OptionalLong heapLimitBytes() {
+        return isInMemory ? OptionalLong.of(limitBytes()) : OptionalLong.empty();
+    }
+
+    /** Returns the version of the commands that the state machine knows. */
+    public int commandLevel() {
+        return machine.commandVersion();
+    }
+
+    /** Returns the progress of the open restore, if there is one. */
+    public Optional<StatusResponse.Restoring> progress() {
+        return Optional.ofNullable(pending)
+                .map(restore -> new StatusResponse.Restoring(
+                        restore.bytes(), isReplacing ? restore.bytes() : restore.maxBytes()));
     }
 
     @Override

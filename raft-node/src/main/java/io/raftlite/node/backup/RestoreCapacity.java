@@ -51,7 +51,7 @@ final class RestoreCapacity {
         String self = node.name(node.status().self());
         requireHeap(self, own.limitBytes(), backupBytes);
         others.forEach((id, report) -> {
-            if (report.json().isEmpty()) {
+            if (!report.hasResponded()) {
                 logger.warn(
                         "{} [STATE] restores a backup although a member does not say how much it can hold member={}"
                                 + " bytes={}",
@@ -59,7 +59,7 @@ final class RestoreCapacity {
                         node.name(id),
                         backupBytes);
             }
-            long heapBytes = report.number(RestorableMachine.LIMIT, Long.MAX_VALUE);
+            long heapBytes = report.status().restoreLimitBytes().orElse(Long.MAX_VALUE);
             requireHeap(node.name(id), heapBytes, backupBytes);
         });
         // The trial copies the state of every machine in memory, and deletes the copy before the restore begins.

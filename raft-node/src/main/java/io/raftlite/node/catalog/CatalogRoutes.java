@@ -5,16 +5,19 @@ import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBody;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.Route;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -23,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * says {@code done}.
  */
 public final class CatalogRoutes {
-    public static final String GROUPS = "/api/v1/groups";
+    public static final String GROUPS = CatalogResponse.PATH;
     public static final String STORE = "store";
 
     /** How long a request waits for its operation. Shorter than the timeout of a client's attempt. */
@@ -56,64 +59,61 @@ public final class CatalogRoutes {
     private CompletableFuture<ApiResponse> list(ApiRequest request) {
         Catalog.State state = admin.catalog().state();
         Standbys standbys = admin.standbys(state);
-        List<JsonBuilder> nodes = admin.nodes().entrySet().stream()
-                .map(node -> node(state, node.getKey())
-                        .put("url", node.getValue())
-                        .putIf(standbys.has(node.getKey()), "standby", true))
+        List<GroupNode> nodes = admin.nodes().entrySet().stream()
+                .map(node -> new GroupNode(
+                        node.getKey(),
+                        state.name(node.getKey()),
+                        node.getValue(),
+                        Optional.empty(),
+                        standbys.has(node.getKey())))
                 .toList();
-        return CompletableFuture.completedFuture(new JsonBuilder()
-                .put("index", state.index())
-                .put("nodes", nodes)
-                .put(
-                        "groups",
-                        state.groups().values().stream()
-                                .map(group -> describe(state, group))
-                                .toList())
-                .put("leftovers", leftovers(state, state.leftovers()))
-                .response());
+        List<CatalogResponse.Group> groups = state.groups().values().stream()
+                .map(group -> describe(state, group))
+                .toList();
+        return CompletableFuture.completedFuture(ApiResponse.json(
+                new CatalogResponse(state.index(), nodes, groups, leftovers(state, state.leftovers()))));
     }
 
-    private static JsonBuilder node(Catalog.State state, String id) {
-        return new JsonBuilder().put("id", id).put("name", state.name(id));
+    private static GroupNode node(Catalog.State state, String id) {
+        return new GroupNode(id, state.name(id), "");
     }
 
-    private static List<JsonBuilder> leftovers(Catalog.State state, Collection<Leftover> leftovers) {
+    private static List<CatalogResponse.Leftover> leftovers(Catalog.State state, Collection<Leftover> leftovers) {
         return leftovers.stream()
-                .map(leftover ->
-                        new JsonBuilder().put("group", leftover.group()).put("node", node(state, leftover.node())))
+                .map(leftover -> new CatalogResponse.Leftover(leftover.group(), node(state, leftover.node())))
                 .toList();
     }
 
-    private static JsonBuilder describe(Catalog.State state, GroupEntry group) {
-        List<JsonBuilder> members = group.members().addresses().entrySet().stream()
-                .map(member -> node(state, member.getKey())
-                        .put("url", member.getValue())
-                        .put("voter", group.members().voters().contains(member.getKey())))
-                .toList();
-        return new JsonBuilder()
-                .put("name", group.name())
-                .put("id", group.id())
-                .put("kind", group.kind())
-                .put("founded", group.isFounded())
-                .put("members", members)
-                .put("move", group.move().map(move -> new JsonBuilder()
-                        .put("from", node(state, move.from()))
-                        .put("to", node(state, move.to()))));
+    private static CatalogResponse.Group describe(Catalog.State state, GroupEntry group) {
+        List<GroupNode> members = new ArrayList<>();
+        group.members()
+                .addresses()
+                .forEach((id, url) -> members.add(new GroupNode(
+                        id,
+                        state.name(id),
+                        url,
+                        Optional.of(group.members().voters().contains(id)),
+                        /* standby= */ false)));
+        return new CatalogResponse.Group(
+                group.name(),
+                group.id(),
+                group.kind(),
+                group.isFounded(),
+                members,
+                group.move().map(move -> new CatalogResponse.Move(node(state, move.from()), node(state, move.to()))));
     }
 
-    private static JsonBuilder describeName(Catalog.State state, String name) {
-        return new JsonBuilder()
-                .put("group", state.group(name).map(group -> describe(state, group)))
-                .put("leftovers", leftovers(state, state.leftoversOf(name).toList()));
+    private static CatalogResponse.Entry entry(Catalog.State state, String name) {
+        return new CatalogResponse.Entry(
+                state.index(),
+                state.group(name).map(group -> describe(state, group)),
+                leftovers(state, state.leftoversOf(name).toList()));
     }
 
     private CompletableFuture<ApiResponse> read(ApiRequest request) {
         String name = request.lastOfPath();
         return admin.read(name, WAIT)
-                .thenApply(state -> new JsonBuilder()
-                        .put("index", state.index())
-                        .add(describeName(state, name))
-                        .response())
+                .thenApply(state -> ApiResponse.json(entry(state, name)))
                 .exceptionally(this::refusal);
     }
 
@@ -130,35 +130,28 @@ public final class CatalogRoutes {
         if (body.has("on") && body.texts("on").isEmpty()) {
             throw new IllegalArgumentException("name a node in \"on\", or leave it out for all nodes");
         }
-        return respond(
-                request,
-                admin.create(target(request), body.text("kind").orElse(STORE), body.texts("on"), WAIT)
-                        .thenApply(CatalogRoutes::done));
+        return admin.create(target(request), body.text("kind").orElse(STORE), body.texts("on"), WAIT)
+                .thenApply(isDone -> changed(request, isDone, Optional.empty()))
+                .exceptionally(this::refusal);
     }
 
     private CompletableFuture<ApiResponse> move(ApiRequest request) {
         JsonBody body =
                 JsonBody.parse(request.body(), MOVE_FORM, Map.of("from", JsonBody.Kind.TEXT, "to", JsonBody.Kind.TEXT));
-        return respond(
-                request,
-                admin.move(target(request), body.requireText("from"), body.requireText("to"), WAIT)
-                        .thenApply(CatalogRoutes::done));
+        return admin.move(target(request), body.requireText("from"), body.requireText("to"), WAIT)
+                .thenApply(isDone -> changed(request, isDone, Optional.empty()))
+                .exceptionally(this::refusal);
     }
 
     private CompletableFuture<ApiResponse> delete(ApiRequest request) {
-        return respond(request, admin.delete(target(request), WAIT).thenApply(deletion -> done(deletion.isDone())
-                .put("found", deletion.wasFound())));
-    }
-
-    private static JsonBuilder done(boolean isDone) {
-        return new JsonBuilder().put("done", isDone);
-    }
-
-    private CompletableFuture<ApiResponse> respond(ApiRequest request, CompletableFuture<JsonBuilder> operation) {
-        return operation
-                .thenApply(result -> result.add(describeName(admin.catalog().state(), request.lastOfPath()))
-                        .response())
+        return admin.delete(target(request), WAIT)
+                .thenApply(deletion -> changed(request, deletion.isDone(), Optional.of(deletion.wasFound())))
                 .exceptionally(this::refusal);
+    }
+
+    private ApiResponse changed(ApiRequest request, boolean isDone, Optional<Boolean> wasFound) {
+        CatalogResponse.Entry now = entry(admin.catalog().state(), request.lastOfPath());
+        return ApiResponse.json(new CatalogResponse.Change(isDone, wasFound, now.group(), now.leftovers()));
     }
 
     /** Builds an error response with a hint about groups, because the default hints are about keys and members. */

@@ -3,7 +3,6 @@ package io.raftlite.node.engine;
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.common.Timer;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.state.StateDirectory;
@@ -290,7 +289,7 @@ public final class DatabaseSnapshots implements SnapshotStore {
     }
 
     @Override
-    public NodeReport.SnapshotReport report(EntryId last, Optional<NodeReport.Receiving> receiving) {
+    public SnapshotReport report(EntryId last, Optional<SnapshotReport.Receiving> receiving) {
         return plain.report(last, receiving);
     }
 }

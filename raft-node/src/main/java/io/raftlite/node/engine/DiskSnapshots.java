@@ -2,7 +2,6 @@ package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.state.Archive;
 import io.raftlite.node.storage.SnapshotFiles;
 import java.io.IOException;
@@ -73,13 +72,12 @@ public final class DiskSnapshots implements SnapshotStore {
     }
 
     @Override
-    public NodeReport.SnapshotReport report(EntryId last, Optional<NodeReport.Receiving> receiving) {
+    public SnapshotReport report(EntryId last, Optional<SnapshotReport.Receiving> receiving) {
         try {
-            return new NodeReport.SnapshotReport(
-                    files.sizeBytes(last), files.writtenAt(last), files.savingBytes(), receiving);
+            return new SnapshotReport(files.sizeBytes(last), files.writtenAt(last), files.savingBytes(), receiving);
         } catch (IOException failure) {
             logger.warn("[DISK] cannot read the size or the age of a snapshot", failure);
-            return new NodeReport.SnapshotReport(0, Optional.empty(), files.savingBytes(), receiving);
+            return new SnapshotReport(0, Optional.empty(), files.savingBytes(), receiving);
         }
     }
 

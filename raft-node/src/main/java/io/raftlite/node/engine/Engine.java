@@ -15,7 +15,6 @@ import io.raftlite.http.Peering;
 import io.raftlite.http.SnapshotPuller;
 import io.raftlite.http.SystemClock;
 import io.raftlite.http.TokenBucket;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
@@ -499,7 +498,7 @@ public final class Engine implements ReplicaInternals {
                 .or(() -> monitor.status().configuration().member(id).map(member -> URI.create(member.address())));
     }
 
-    public NodeReport.SnapshotReport snapshotReport() {
+    public SnapshotReport snapshotReport() {
         return snapshots.report(monitor.status().snapshot(), fetcher.receiving());
     }
 

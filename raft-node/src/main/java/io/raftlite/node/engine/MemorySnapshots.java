@@ -2,7 +2,6 @@ package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.replica.MemoryStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,9 +29,9 @@ public final class MemorySnapshots implements SnapshotStore {
     }
 
     @Override
-    public NodeReport.SnapshotReport report(EntryId last, Optional<NodeReport.Receiving> receiving) {
+    public SnapshotReport report(EntryId last, Optional<SnapshotReport.Receiving> receiving) {
         long sizeBytes = storage.content(last).map(ByteBuffer::remaining).orElse(0);
-        return new NodeReport.SnapshotReport(sizeBytes, Optional.empty(), OptionalLong.empty(), receiving);
+        return new SnapshotReport(sizeBytes, Optional.empty(), OptionalLong.empty(), receiving);
     }
 
     private record Bytes(ByteBuffer content) implements Content {

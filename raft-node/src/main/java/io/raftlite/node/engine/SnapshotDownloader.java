@@ -4,7 +4,6 @@ import io.raftlite.NodeId;
 import io.raftlite.Ready;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.http.SnapshotPuller;
-import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.SnapshotFetcher;
@@ -87,7 +86,7 @@ public final class SnapshotDownloader implements SnapshotFetcher {
     }
 
     /** Returns the progress of the current download, if any. Thread-safe. */
-    public Optional<NodeReport.Receiving> receiving() {
+    public Optional<SnapshotReport.Receiving> receiving() {
         return Optional.ofNullable(pull.get()).map(begun -> begun.progress);
     }
 
@@ -96,18 +95,19 @@ public final class SnapshotDownloader implements SnapshotFetcher {
         private final Ready.Fetch fetch;
         private final SnapshotStore.Incoming incoming;
         private final AtomicBoolean hasSink = new AtomicBoolean(true);
-        private volatile NodeReport.Receiving progress;
+        private volatile SnapshotReport.Receiving progress;
 
         private Pull(Ready.Fetch fetch, SnapshotStore.Incoming incoming) {
             this.fetch = fetch;
             this.incoming = incoming;
             this.progress =
-                    new NodeReport.Receiving(fetch.from(), fetch.snapshot().last(), 0, 0);
+                    new SnapshotReport.Receiving(fetch.from(), fetch.snapshot().last(), 0, 0);
         }
 
         @Override
         public void progress(long receivedBytes, long totalBytes) {
-            progress = new NodeReport.Receiving(fetch.from(), fetch.snapshot().last(), receivedBytes, totalBytes);
+            progress =
+                    new SnapshotReport.Receiving(fetch.from(), fetch.snapshot().last(), receivedBytes, totalBytes);
         }
 
         /** Returns true to one caller only: the end of this download, or the download that continues it. */

@@ -4,7 +4,6 @@ import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.http.SnapshotSink;
 import io.raftlite.http.SnapshotSource;
-import io.raftlite.node.api.NodeReport;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -28,5 +27,5 @@ public interface SnapshotStore extends SnapshotSource {
     Incoming incoming(SnapshotMeta snapshot) throws IOException;
 
     /** Describes the snapshot that ends with {@code last}, and those that are being written. */
-    NodeReport.SnapshotReport report(EntryId last, Optional<NodeReport.Receiving> receiving);
+    SnapshotReport report(EntryId last, Optional<SnapshotReport.Receiving> receiving);
 }

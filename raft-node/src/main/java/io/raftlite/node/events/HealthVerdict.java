@@ -45,9 +45,7 @@ record HealthVerdict(String health, int tolerates, String text) {
             Map<URI, IOException> failures = new ConcurrentHashMap<>();
             Consumer<String> ask = member -> {
                 try {
-                    reports.put(
-                            URI.create(member),
-                            node.peers().status(member).json().toString());
+                    reports.put(URI.create(member), node.peers().statusText(member));
                 } catch (IOException failure) {
                     failures.put(URI.create(member), failure);
                 }

@@ -4,9 +4,9 @@ import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.metrics.Histogram;
 import io.raftlite.node.metrics.Meters;
@@ -27,11 +27,12 @@ final class NodeStateBuilder {
     private final ReplicaInternals internals;
     private final Meters meters;
     private volatile List<EntryId> terms = List.of();
-    private NodeReport report;
+    private final NodeReport report;
     private Status status;
     private long statusNanos;
     private JsonBuilder latest = new JsonBuilder();
     private JsonBuilder figures = new JsonBuilder();
+    private JsonBuilder troubles;
 
     /** Caches the members' names for a second, because looking them up is the costliest part of a state. */
     private final Map<NodeId, String> names = new HashMap<>();
@@ -48,6 +49,7 @@ final class NodeStateBuilder {
         this.allCommits = meters.commits().read();
         this.allFsyncs = meters.fsyncs().read();
         this.report = node.report();
+        this.troubles = troubles(report);
         this.status = node.status();
         this.statusNanos = nowNanos;
         this.secondNanos = nowNanos;
@@ -114,7 +116,7 @@ final class NodeStateBuilder {
     }
 
     private void measure(long nowNanos) {
-        report = node.report();
+        troubles = troubles(report);
         names.clear();
         Histogram.Reading commitsBefore = allCommits;
         Histogram.Reading fsyncsBefore = allFsyncs;
@@ -139,7 +141,6 @@ final class NodeStateBuilder {
 
     private JsonBuilder describe() {
         List<Member> members = status.configuration().members();
-        String shortage = report.machine().map(MachineReport::shortage).orElse("");
         return new JsonBuilder()
                 .put("node", report.name())
                 .put("id", status.self().value())
@@ -165,9 +166,12 @@ final class NodeStateBuilder {
                         "peers",
                         status.peers().stream().map(this::describe).toList())
                 .add(figures)
-                .put("slow", report.slow())
-                .put("diskFull", report.isDiskFull())
-                .put("memoryFull", !shortage.isEmpty());
+                .add(troubles)
+                .put("memoryFull", report.store().filter(StoreReport::isFull).isPresent());
+    }
+
+    private static JsonBuilder troubles(NodeReport report) {
+        return new JsonBuilder().put("slow", report.slow()).put("diskFull", report.isDiskFull());
     }
 
     private JsonBuilder named(String field, NodeId id) {

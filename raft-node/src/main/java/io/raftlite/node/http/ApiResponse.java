@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import com.google.gson.stream.JsonWriter;
+import io.raftlite.protocol.RecordJson;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -97,6 +98,11 @@ public record ApiResponse(
 
     public static ApiResponse json(Fields fields) {
         return json(200, JSON, fields);
+    }
+
+    /** Creates a response from a record of {@link io.raftlite.protocol}. */
+    public static ApiResponse json(Record body) {
+        return json(json -> RecordJson.writeFields(json, body));
     }
 
     public static ApiResponse of(String contentType, ByteBuffer body) {

@@ -42,7 +42,7 @@ public final class JsonBuilder implements ApiResponse.Fields {
     }
 
     /** Writes a value. An empty {@link Optional} is null, and what JSON has no type for, such as an address, is its text. */
-    static void write(JsonWriter json, @Nullable Object value) throws IOException {
+    private static void write(JsonWriter json, @Nullable Object value) throws IOException {
         if (value instanceof Optional<?> optional) {
             write(json, optional.orElse(null));
         } else if (value instanceof ApiResponse.Fields object) {

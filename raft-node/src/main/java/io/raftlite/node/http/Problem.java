@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.protocol.RecordJson;
 import io.undertow.util.StatusCodes;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -217,7 +218,7 @@ public enum Problem {
             // A failed comparison is a result: its detail may have the current value, which clients read.
             json.name("detail").value(this == COMPARE_FAILED ? detail : shortened(detail));
             json.name("code").value(code);
-            JsonBuilder.write(json.name("leader"), context.leader());
+            RecordJson.write(json.name("leader"), context.leader());
             json.name("outcome").value(outcome.toString());
             json.name("retryable").value(retryable);
             json.name("hint").value(hint);

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.protocol.LeaderInfo;
 import java.util.Optional;
 
 /** What responses need to know about the node and its cluster. The defaults are for routes that belong to no group. */
@@ -28,7 +29,7 @@ public interface ResponseContext {
     default void count(Problem problem) {}
 
     /** Returns the leader that this node knows. */
-    default Optional<JsonBuilder> leader() {
+    default Optional<LeaderInfo> leader() {
         return Optional.empty();
     }
 

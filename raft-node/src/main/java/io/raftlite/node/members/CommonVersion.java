@@ -22,8 +22,9 @@ public final class CommonVersion {
 
         private static Known of(PeerReport report) {
             // A stopped group responds until its successor has started, and by then with the id of that start.
-            String startId = report.text("unready").isEmpty() ? report.text(PeerReport.START_ID) : "";
-            return new Known(report.number(PeerReport.COMMAND_VERSION, FIRST), startId);
+            String startId =
+                    report.status().unready().isEmpty() ? report.status().startId() : "";
+            return new Known(report.status().commandLevel().orElse(FIRST), startId);
         }
     }
 
@@ -58,7 +59,7 @@ public final class CommonVersion {
         long lowest = now.configuration().members().isEmpty() ? FIRST : own;
         for (String member : others) {
             Known last = members.getOrDefault(member, Known.NOTHING);
-            Known latest = peers.ofProcess(member, PeerReport.COMMAND_VERSION, sinceNanos)
+            Known latest = peers.ofProcess(member, PeerReport.Fact.COMMAND_VERSION, sinceNanos)
                     .flatMap(process -> ask(member, last, process))
                     .map(Known::of)
                     .orElse(last);
@@ -74,7 +75,8 @@ public final class CommonVersion {
         if (process.member().equals(member)) {
             return Optional.of(process);
         }
-        boolean isSameStart = !last.startId.isEmpty() && last.startId.equals(process.text(PeerReport.START_ID));
+        boolean isSameStart =
+                !last.startId.isEmpty() && last.startId.equals(process.status().startId());
         return isSameStart ? Optional.empty() : peers.tryStatus(member);
     }
 }

@@ -1,13 +1,13 @@
 package io.raftlite.node.members;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import io.raftlite.Member;
 import io.raftlite.Status;
+import io.raftlite.protocol.DigestComparison;
+import io.raftlite.protocol.DigestResponse;
+import io.raftlite.protocol.RecordJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsistencyMonitor {
     private static final Logger logger = LoggerFactory.getLogger(ConsistencyMonitor.class);
-    private static final int ATTEMPTS = 10;
-    private static final int MARGIN = 100;
-
     /** The retry interval while no other member can be compared, as after a power cut. */
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -40,15 +37,6 @@ public final class ConsistencyMonitor {
 
     /** The timeout for another member's hash; hashing a large state is slow. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-
-    /**
-     * The hash of a member's state at an index.
-     *
-     * @param sha256 empty if the member had applied a later command already, or does not reach the index
-     */
-    private record Digest(String sha256, long appliedIndex) {
-        private static final Digest NOTHING = new Digest("", 0);
-    }
 
     private final LocalMember node;
     private final LongFunction<CompletableFuture<Optional<String>>> digests;
@@ -104,63 +92,51 @@ public final class ConsistencyMonitor {
         dueNanos = comparedNanos + Math.min(intervalNanos, pauseNanos);
     }
 
-    /**
-     * Returns whether this member's data was compared with that of another. If a member has already applied later commands
-     * when it is asked, the next attempt uses a future index.
-     */
+    /** Returns whether this member's data was compared with that of another, by the rules of {@link DigestComparison}. */
     private boolean compare() {
         long ahead = 0;
-        for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+        for (int attempt = 1; attempt <= DigestComparison.ATTEMPTS; attempt++) {
             Status status = node.status();
             long index = status.commitIndex() + ahead;
-            List<CompletableFuture<Digest>> requests = new ArrayList<>();
+            List<CompletableFuture<DigestResponse>> requests = new ArrayList<>();
             requests.add(digests.apply(index)
-                    .thenApply(own -> new Digest(own.orElse(""), node.status().appliedIndex())));
+                    .thenApply(
+                            own -> new DigestResponse(index, own, node.status().appliedIndex(), node.release())));
             status.configuration().members().stream()
                     .filter(member -> !member.id().equals(status.self()))
                     .forEach(member -> requests.add(
                             CompletableFuture.supplyAsync(() -> fetchDigest(member, index), node.background())));
-            List<Digest> results =
+            List<DigestResponse> results =
                     requests.stream().map(CompletableFuture::join).toList();
-            long passed = results.stream()
-                    .filter(one -> one.sha256.isEmpty())
-                    .mapToLong(one -> one.appliedIndex - index)
-                    .max()
-                    .orElse(0);
-            if (passed <= 0 && !results.get(0).sha256.isEmpty()) {
-                judge(index, results.stream().map(Digest::sha256).toList());
-                return results.stream().skip(1).anyMatch(one -> !one.sha256.isEmpty());
+            ahead = DigestComparison.nextAhead(ahead, index, results);
+            if (ahead == 0 && results.get(0).isKnown()) {
+                List<String> known = results.stream()
+                        .flatMap(result -> result.sha256().stream())
+                        .toList();
+                judge(index, known, results.size());
+                return known.size() > 1;
             }
-            ahead = passed > 0 ? ahead + 2 * passed + MARGIN : 0;
         }
         logger.info("{} [MEMBER] could not compare its data, because there are too many commands", name);
         return false;
     }
 
     /** Fetches a member's hash. That of another release is ignored, because it may serialize the same state differently. */
-    private Digest fetchDigest(Member member, long index) {
+    private DigestResponse fetchDigest(Member member, long index) {
         try {
-            JsonObject response = node.peers().get(member.address() + "/api/v1/digest?index=" + index, TIMEOUT);
-            JsonElement sha256 = response.get("sha256");
-            if (sha256 == null || !response.get("version").getAsString().equals(node.release())) {
-                return Digest.NOTHING;
-            }
-            return new Digest(
-                    sha256.isJsonNull() ? "" : sha256.getAsString(),
-                    response.get("appliedIndex").getAsLong());
+            DigestResponse response = RecordJson.read(
+                    DigestResponse.class, node.peers().get(member.address() + DigestComparison.PATH + index, TIMEOUT));
+            return response.version().equals(node.release()) ? response : DigestResponse.NONE;
         } catch (IOException | RuntimeException failure) {
             logger.debug("{} [MEMBER] {} does not report its data", name, member.id(), failure);
-            return Digest.NOTHING;
+            return DigestResponse.NONE;
         }
     }
 
-    /** @param digests those of all members, this one first; empty if unknown */
-    private void judge(long index, List<String> digests) {
-        String own = digests.get(0);
-        List<String> known = digests.stream().filter(one -> !one.isEmpty()).toList();
-        Optional<String> majority = known.stream()
-                .filter(one -> Collections.frequency(known, one) * 2 > digests.size())
-                .findFirst();
+    /** @param known the hashes that members have reported, this member's first */
+    private void judge(long index, List<String> known, int members) {
+        String own = known.get(0);
+        Optional<String> majority = DigestComparison.majority(known, members);
         if (known.size() < 2) {
             logger.debug("{} [MEMBER] no other member reports its data index={}", name, index);
         } else if (known.stream().allMatch(own::equals)) {

@@ -141,7 +141,8 @@ public final class MemberRegistration {
     /** Another cluster would record this node, although it refuses the messages of that cluster. */
     private boolean isOfOtherCluster(URI contact) throws IOException {
         try {
-            String cluster = node.peers().status(contact.toString(), TIMEOUT).text("clusterId");
+            String cluster =
+                    node.peers().status(contact.toString(), TIMEOUT).status().clusterId();
             return !cluster.isEmpty() && !cluster.equals(node.cluster());
         } catch (PeerApiClient.RefusedException unknown) {
             return false;

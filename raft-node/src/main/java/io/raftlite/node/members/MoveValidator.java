@@ -87,7 +87,7 @@ public final class MoveValidator {
                 : node.peers()
                         .tryStatus(known.toString())
                         .filter(other -> other.isOf(node.cluster(), id))
-                        .map(other -> other.text("url"));
+                        .map(other -> other.status().url());
         if (there.filter(url -> !URI.create(url).equals(to)).isPresent()) {
             throw new RaftException.Rejected(
                     Reason.CONFLICT,

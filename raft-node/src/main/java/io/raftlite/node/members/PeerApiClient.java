@@ -9,9 +9,13 @@ import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
 import io.raftlite.node.access.AuthenticationFilter;
 import io.raftlite.node.access.TokenFile;
+import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.threads.Lazy;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -83,7 +87,7 @@ public final class PeerApiClient implements AutoCloseable {
 
     private final Optional<TokenFile> tokens;
     private final Lazy<OkHttpClient> client;
-    /** The latest polls, by the host and port of the process and by the wanted field. */
+    /** The latest polls, by the host and port of the process and by the wanted fact. */
     private final Map<List<String>, Poll> polls = new ConcurrentHashMap<>();
 
     /** @param tokens the token file, with which this node proves its membership to others */
@@ -116,7 +120,23 @@ public final class PeerApiClient implements AutoCloseable {
 
     PeerReport status(String member, Duration timeout) throws IOException {
         long now = System.nanoTime();
-        return new PeerReport(member, get(member + "/api/v1/status", timeout), now);
+        return new PeerReport(
+                member, true, RecordJson.read(StatusResponse.class, get(member + StatusResponse.PATH, timeout)), now);
+    }
+
+    /** Like {@link #status(String)}, but returns the JSON as the member has sent it. */
+    public String statusText(String member) throws IOException {
+        return get(member + StatusResponse.PATH, STATUS_TIMEOUT).toString();
+    }
+
+    /** Asks the node of a member for its copy of the catalog. */
+    public CatalogResponse catalog(String member, Duration timeout) throws IOException {
+        JsonObject json = get(Addresses.port(member) + CatalogResponse.PATH, timeout);
+        // Read leniently, any other object would say that all groups were deleted.
+        if (!json.has("groups")) {
+            throw new IOException("its response is not a catalog");
+        }
+        return RecordJson.read(CatalogResponse.class, json);
     }
 
     /** Like {@link #status(String)}, but empty if there is no status. */
@@ -137,18 +157,19 @@ public final class PeerApiClient implements AutoCloseable {
      * Returns a recent status of any group in the process of a member; empty if it does not respond. One caller polls it, about
      * once a second, and the others do not wait for that.
      *
-     * @param field the report of another group counts only if it has this field
+     * @param fact the report of another group counts only if it has this fact
      * @param sinceNanos earlier reports do not count
      */
-    public Optional<PeerReport> ofProcess(String member, String field, long sinceNanos) {
-        Poll poll = polls.computeIfAbsent(List.of(URI.create(member).getRawAuthority(), field), unused -> new Poll());
+    public Optional<PeerReport> ofProcess(String member, PeerReport.Fact fact, long sinceNanos) {
+        Poll poll =
+                polls.computeIfAbsent(List.of(URI.create(member).getRawAuthority(), fact.name()), unused -> new Poll());
         long now = System.nanoTime();
         boolean isDue = now - poll.askedNanos >= (poll.report.isPresent() ? FRESH_NANOS : RETRY_NANOS)
                 || poll.askedNanos - sinceNanos < 0;
         if (isDue && poll.inFlight.tryLock()) {
             try {
                 poll.report =
-                        Optional.of(poll(poll.report.map(PeerReport::member).orElse(member), member, field));
+                        Optional.of(poll(poll.report.map(PeerReport::member).orElse(member), member, fact));
             } catch (RefusedException refused) {
                 // The process need not have started this group, so the next caller asks for its own.
                 return Optional.empty();
@@ -167,12 +188,12 @@ public final class PeerApiClient implements AutoCloseable {
     }
 
     /** Asks the group that responded last, if it still runs: each one that is asked needs memory for its HTTP API. */
-    private PeerReport poll(String last, String member, String field) throws IOException {
+    private PeerReport poll(String last, String member, PeerReport.Fact fact) throws IOException {
         if (!last.equals(member)) {
             try {
                 PeerReport report = status(last);
                 // Another state machine may have the name of that group now.
-                if (report.json().has(field)) {
+                if (report.has(fact)) {
                     return report;
                 }
             } catch (RefusedException stopped) {

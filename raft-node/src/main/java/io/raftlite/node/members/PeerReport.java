@@ -1,11 +1,10 @@
 package io.raftlite.node.members;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import io.raftlite.NodeId;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.StatusResponse;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,28 +14,32 @@ import java.util.regex.Pattern;
  * @param member the address that was asked
  * @param askedNanos when the request began; the facts are not older
  */
-public record PeerReport(String member, JsonObject json, long askedNanos) {
-    /** The field with the version of the commands that the state machine knows. */
-    public static final String COMMAND_VERSION = "commandLevel";
-
-    /** The field that changes whenever the process, or one of its groups, starts. Release 1.1 does not send it. */
-    public static final String START_ID = "startId";
+public record PeerReport(String member, boolean hasResponded, StatusResponse status, long askedNanos) {
+    /** A fact that only some state machines of a process report. */
+    public enum Fact {
+        COMMAND_VERSION,
+        STORE_LIMIT
+    }
 
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})");
 
-    /** Returns the number in a field, or {@code unknown}. */
-    public long number(String field, long unknown) {
-        return json.get(field) instanceof JsonPrimitive value && value.isNumber() ? value.getAsLong() : unknown;
+    /** Returns the report of a member that has not responded. */
+    public static PeerReport none(String member) {
+        return new PeerReport(member, false, StatusResponse.NONE, 0);
     }
 
-    /** Returns the text in a field; empty if there is none. */
-    public String text(String field) {
-        return json.get(field) instanceof JsonPrimitive value ? value.getAsString() : "";
+    boolean has(Fact fact) {
+        return (fact == Fact.COMMAND_VERSION ? status.commandLevel() : storeLimitBytes()).isPresent();
+    }
+
+    /** Returns the maximum size of its store; empty if it runs another state machine. */
+    public OptionalLong storeLimitBytes() {
+        return status.store().map(StatusResponse.Store::storeLimitBytes).orElse(OptionalLong.empty());
     }
 
     /** Returns whether it runs a release before {@code major.minor}; false if it names none. */
     public boolean isBefore(int major, int minor) {
-        Matcher release = RELEASE.matcher(text("version"));
+        Matcher release = RELEASE.matcher(status.version());
         if (!release.lookingAt()) {
             return false;
         }
@@ -51,39 +54,32 @@ public record PeerReport(String member, JsonObject json, long askedNanos) {
      * @param mayUseHeadroom whether the work is so small that all free space counts
      */
     public long availableDiskBytes(boolean mayUseHeadroom) {
-        PeerReport disk =
-                new PeerReport(member, json.get("disk") instanceof JsonObject own ? own : new JsonObject(), askedNanos);
-        long freeBytes = disk.number("freeBytes", 0);
-        long availableBytes = disk.number("availableBytes", -1);
-        if (availableBytes < 0 && freeBytes == 0) {
-            return Long.MAX_VALUE;
+        Optional<StatusResponse.Budget> budget = status.disk().flatMap(StatusResponse.Disk::budget);
+        if (budget.isPresent() && !mayUseHeadroom) {
+            return budget.get().availableBytes();
         }
-        return availableBytes < 0 || mayUseHeadroom ? freeBytes + disk.number("trashBytes", 0) : availableBytes;
+        return status.disk()
+                .filter(disk -> budget.isPresent() || disk.freeBytes() > 0)
+                .map(disk -> disk.freeBytes() + disk.trashBytes())
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether it lists members, and this one is not among them. */
     public boolean lacksMember(NodeId id) {
-        return json.get("members") instanceof JsonArray members
-                && members.asList().stream()
-                        .noneMatch(one -> one instanceof JsonObject other
-                                && new PeerReport(member, other, askedNanos)
-                                        .text("id")
-                                        .equals(id.value()));
+        return !status.members().isEmpty()
+                && status.members().stream().noneMatch(other -> other.id().equals(id.value()));
     }
 
     /** Returns the address of the member that it follows; empty if it knows no leader. */
     public Optional<String> leaderAddress() {
-        JsonArray members = json.get("members") instanceof JsonArray all ? all : new JsonArray();
-        return members.asList().stream()
-                .filter(JsonElement::isJsonObject)
-                .map(one -> new PeerReport(member, one.getAsJsonObject(), askedNanos))
-                .filter(one -> one.text("leader").equals("true"))
-                .map(one -> one.text("url"))
+        return status.members().stream()
+                .filter(MemberInfo::leader)
+                .map(MemberInfo::url)
                 .findAny();
     }
 
     /** Returns whether it is the report of this member of this cluster. */
     public boolean isOf(String cluster, NodeId id) {
-        return text("clusterId").equals(cluster) && text("id").equals(id.value());
+        return status.clusterId().equals(cluster) && status.id().equals(id.value());
     }
 }

@@ -7,10 +7,10 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.raftlite.Member;
 import io.raftlite.Status;
 import io.raftlite.http.PeerStatus;
-import io.raftlite.node.api.MachineReport;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.api.Version;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.CompressedBody;
@@ -90,7 +90,7 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         addMeters(scrape);
         addResources(scrape, node.resources());
         scrape.add(Metric.DISK_FULL, report.isDiskFull());
-        report.machine().flatMap(MachineReport::size).ifPresent(size -> {
+        report.store().map(StoreReport::size).ifPresent(size -> {
             scrape.add(Metric.STORE_KEYS, size.keys());
             scrape.add(Metric.STORE_BYTES, size.bytes());
             scrape.add(Metric.STORE_LIMIT, size.limitBytes());
@@ -99,8 +99,8 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         });
         report.lastBackup().ifPresent(time -> scrape.add(Metric.BACKUP, time.getEpochSecond()));
         scrape.add(Metric.TIME, System.currentTimeMillis() / MILLIS);
-        report.protection()
-                .certificateEnds()
+        report.security()
+                .certificateExpires()
                 .ifPresent(end -> scrape.add(Metric.CERTIFICATE_EXPIRY, end.getEpochSecond()));
         return scrape.end();
     }

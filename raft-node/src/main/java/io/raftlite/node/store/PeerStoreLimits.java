@@ -30,7 +30,7 @@ final class PeerStoreLimits {
         Map<String, Long> now = new HashMap<>();
         for (String member : PeerApiClient.others(status)) {
             long last = members.getOrDefault(member, Long.MAX_VALUE);
-            Optional<PeerReport> latest = peers.ofProcess(member, StoreMachine.LIMIT_BYTES, sinceNanos);
+            Optional<PeerReport> latest = peers.ofProcess(member, PeerReport.Fact.STORE_LIMIT, sinceNanos);
             now.put(
                     member,
                     latest.map(report -> limitBytes(report, member, heldBytes)).orElse(last));
@@ -39,10 +39,10 @@ final class PeerStoreLimits {
     }
 
     private static long limitBytes(PeerReport report, String member, long heldBytes) {
-        long limitBytes = report.number(StoreMachine.LIMIT_BYTES, Long.MAX_VALUE);
+        long limitBytes = report.storeLimitBytes().orElse(Long.MAX_VALUE);
         if (!report.member().equals(member) && limitBytes != Long.MAX_VALUE) {
             // The report is about another store of that process; what is free for that one is free for this one, too.
-            limitBytes += heldBytes - report.number(StoreMachine.HELD_BYTES, 0);
+            limitBytes += heldBytes - report.status().store().orElseThrow().storeBytes();
         }
         return limitBytes;
     }

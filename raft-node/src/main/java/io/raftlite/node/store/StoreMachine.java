@@ -1,9 +1,8 @@
 package io.raftlite.node.store;
 
-import com.google.gson.stream.JsonWriter;
 import io.raftlite.RaftException;
 import io.raftlite.http.ByteBudget;
-import io.raftlite.node.api.MachineReport;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.backup.NodeBackups;
 import io.raftlite.node.backup.SelfRestoringMachine;
 import io.raftlite.node.http.MemoryBudgets;
@@ -12,6 +11,7 @@ import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
+import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.FilterOutputStream;
@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
@@ -35,13 +36,7 @@ import org.jspecify.annotations.Nullable;
  * members can hold, and refuses large reads while there is no memory for their responses. It also records each change
  * for watchers.
  */
-final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMachine {
-    /** The field of the status with the maximum size of the store. */
-    static final String LIMIT_BYTES = "storeLimitBytes";
-
-    /** The field with the size of the store. */
-    static final String HELD_BYTES = "storeBytes";
-
+final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMachine {
     private final ChangeHistory history;
     private final KeyValueMachine machine;
     private final MemoryBudgets memoryBudgets;
@@ -218,9 +213,8 @@ final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMa
     }
 
     @Override
-    public Optional<Size> size() {
-        return Optional.of(new Size(
-                keys.get(), capacity.heldBytes(), capacity.ownLimitBytes(), leases.get(), watchers.getAsInt()));
+    public Size size() {
+        return new Size(keys.get(), capacity.heldBytes(), capacity.ownLimitBytes(), leases.get(), watchers.getAsInt());
     }
 
     @Override
@@ -229,8 +223,8 @@ final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMa
     }
 
     @Override
-    public String shortage() {
-        return capacity.isFull() ? "the store's memory is full" : "";
+    public boolean isFull() {
+        return capacity.isFull();
     }
 
     @Override
@@ -249,12 +243,12 @@ final class StoreMachine implements StateMachine, MachineReport, SelfRestoringMa
     }
 
     @Override
-    public void write(JsonWriter json) throws IOException {
-        json.name("memoryFull").value(capacity.isFull());
-        json.name("memoryScarce").value(capacity.hasRefused());
-        json.name("heapTooSmall").value(isTooSmall());
-        json.name(HELD_BYTES).value(capacity.heldBytes());
-        json.name(LIMIT_BYTES).value(capacity.ownLimitBytes());
-        backups().report().write(json);
+    public StatusResponse.Store status() {
+        return new StatusResponse.Store(
+                isFull(),
+                capacity.hasRefused(),
+                isTooSmall(),
+                capacity.heldBytes(),
+                OptionalLong.of(capacity.ownLimitBytes()));
     }
 }

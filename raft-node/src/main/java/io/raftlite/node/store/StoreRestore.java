@@ -63,7 +63,7 @@ record StoreRestore(Reply.Outcome outcome, long keys, long index) {
                             StoreReplacement.HEADER_BYTES + Files.size(file),
                             StoreReplacement.announcement(),
                             report -> require(
-                                    size, capacity, report.number(StoreMachine.LIMIT_BYTES, capacity.limitBytes())));
+                                    size, capacity, report.storeLimitBytes().orElse(capacity.limitBytes())));
             return new StoreRestore(Reply.Outcome.OK, size.keys(), index);
         } catch (UncheckedIOException refused) {
             throw refused.getCause();

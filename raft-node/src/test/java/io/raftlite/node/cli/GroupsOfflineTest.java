@@ -260,13 +260,16 @@ class GroupsOfflineTest {
         create("orders", "A");
         RaftNode orders = group("A", "orders");
 
-        await().atMost(WAIT)
-                .until(() ->
-                        group("A", "blocked").served().report().failingBackup().isPresent());
+        await().atMost(WAIT).until(() -> group("A", "blocked")
+                .served()
+                .report()
+                .status()
+                .failingBackup()
+                .isPresent());
         await().atMost(WAIT)
                 .until(() -> orders.served().report().lastBackup().orElseThrow().getEpochSecond() > 0);
 
-        assertThat(orders.served().report().failingBackup()).isEmpty();
+        assertThat(orders.served().report().status().failingBackup()).isEmpty();
         assertThat(files(backups))
                 .filteredOn(file -> !file.toString().contains("groups-A-"))
                 .as("besides the manifest")

@@ -48,7 +48,7 @@ class PeerApiClientTest {
                     .until(() -> PeerApiClient.others(cluster.node().status()).size() == 1);
             long since = System.nanoTime();
             await().atMost(Duration.ofMinutes(1)).until(() -> peers.ofProcess(
-                            process.address() + "/groups/accounts", PeerReport.COMMAND_VERSION, since)
+                            process.address() + "/groups/accounts", PeerReport.Fact.COMMAND_VERSION, since)
                     .isPresent());
             await().atMost(Duration.ofMinutes(1)).until(version::refresh, common -> common == 2);
 
@@ -76,11 +76,12 @@ class PeerApiClientTest {
             try (FakeLeader process = process()) {
                 member = process.address() + "/groups/orders";
                 long since = System.nanoTime();
-                await().atMost(Duration.ofMinutes(1)).until(() -> peers.ofProcess(member, PeerReport.START_ID, since)
-                        .isPresent());
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> peers.ofProcess(member, PeerReport.Fact.COMMAND_VERSION, since)
+                                .isPresent());
             }
 
-            assertThat(peers.ofProcess(member, PeerReport.START_ID, System.nanoTime()))
+            assertThat(peers.ofProcess(member, PeerReport.Fact.COMMAND_VERSION, System.nanoTime()))
                     .isEmpty();
         }
     }

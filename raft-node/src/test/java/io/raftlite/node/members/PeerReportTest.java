@@ -3,6 +3,8 @@ package io.raftlite.node.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +15,7 @@ class PeerReportTest {
         JsonObject status = new JsonObject();
         status.addProperty("version", version);
 
-        assertThat(new PeerReport("A", status, 0).isBefore(1, 3)).isEqualTo(isOlder);
+        assertThat(new PeerReport("A", true, RecordJson.read(StatusResponse.class, status), 0).isBefore(1, 3))
+                .isEqualTo(isOlder);
     }
 }

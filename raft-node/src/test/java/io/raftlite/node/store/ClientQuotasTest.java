@@ -19,7 +19,7 @@ class ClientQuotasTest {
     private final StoreMachine machine = Machines.named("A");
 
     private void apply(String command) {
-        machine.apply(machine.size().orElseThrow().keys() + 1, 0, bytes(command));
+        machine.apply(machine.size().keys() + 1, 0, bytes(command));
     }
 
     private void fill(String key, int percent) {

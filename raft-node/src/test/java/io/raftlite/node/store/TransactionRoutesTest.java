@@ -168,7 +168,7 @@ class TransactionRoutesTest {
     }
 
     private long leases() {
-        return node.machine().size().orElseThrow().leases();
+        return node.machine().size().leases();
     }
 
     @Test

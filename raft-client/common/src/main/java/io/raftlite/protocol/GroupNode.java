@@ -1,0 +1,21 @@
+package io.raftlite.protocol;
+
+import java.util.Optional;
+
+/**
+ * A node, in a response about groups.
+ *
+ * @param url the address of its port; empty in a move and in a leftover
+ * @param voter whether it votes; only for the members of a group in the catalog
+ * @param standby whether it is a standby; only for the nodes of the catalog
+ */
+public record GroupNode(
+        String id,
+        String name,
+        @Omitted String url,
+        @Omitted Optional<Boolean> voter,
+        @Omitted boolean standby) {
+    public GroupNode(String id, String name, String url) {
+        this(id, name, url, Optional.empty(), false);
+    }
+}

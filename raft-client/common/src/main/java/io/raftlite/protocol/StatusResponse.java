@@ -1,0 +1,134 @@
+package io.raftlite.protocol;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a node says about itself, or about its member of one group. The schema {@code Status} of {@code openapi.json} explains
+ * each field. A field that a release does not send is empty, 0 or false.
+ *
+ * @param startId changes whenever the process, or one of its groups, starts
+ * @param disk empty if the node keeps its data in memory
+ * @param transfers the backups and restores on which the node works; empty for a release that does not count them
+ * @param store empty unless the state machine is the key-value store
+ * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
+ * @param commandLevel the version of the commands that the state machine knows
+ * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
+ */
+public record StatusResponse(
+        String id,
+        String name,
+        String version,
+        String startId,
+        String url,
+        String clusterId,
+        long logId,
+        long recoveries,
+        Optional<Instant> time,
+        long electionTimeoutMillis,
+        String role,
+        long term,
+        Optional<LeaderInfo> leader,
+        long commitIndex,
+        long appliedIndex,
+        long lastLogIndex,
+        long durableIndex,
+        long firstLogIndex,
+        long configurationIndex,
+        Snapshot snapshot,
+        boolean diskFull,
+        Optional<Disk> disk,
+        OptionalLong transfers,
+        Optional<String> slow,
+        Optional<String> failingTask,
+        Optional<String> failingBackup,
+        Optional<Store> store,
+        @Omitted OptionalLong restoreLimitBytes,
+        boolean database,
+        OptionalLong commandLevel,
+        @Omitted Optional<Restoring> restoring,
+        Security security,
+        Optional<String> halted,
+        boolean awaitsSpace,
+        boolean parked,
+        boolean drained,
+        boolean awaitsRestart,
+        boolean foundsAlone,
+        boolean forwards,
+        @Omitted boolean standby,
+        Optional<String> unready,
+        boolean joint,
+        Optional<String> transferringTo,
+        List<MemberInfo> members) {
+    public static final String PATH = "/api/v1/status";
+
+    /** Stands for the status of a node that has sent none. */
+    public static final StatusResponse NONE = RecordJson.empty(StatusResponse.class);
+
+    /**
+     * The latest snapshot, and those in progress.
+     *
+     * @param savingBytes the bytes written so far of the snapshot that the node is saving
+     */
+    public record Snapshot(
+            long index,
+            long term,
+            long bytes,
+            Optional<Instant> writtenAt,
+            OptionalLong savingBytes,
+            Optional<Receiving> receiving) {}
+
+    /**
+     * The progress of a snapshot from another node.
+     *
+     * @param totalBytes 0 until it is known
+     */
+    public record Receiving(String from, long index, long term, long bytes, long totalBytes) {}
+
+    /**
+     * The data directory and its disk.
+     *
+     * @param budget empty before release 1.3, and if the free space is unknown
+     */
+    public record Disk(
+            String directory,
+            long fastestFlushMillis,
+            long logBytes,
+            long snapshotBytes,
+            long trashBytes,
+            long freeBytes,
+            Optional<Budget> budget) {}
+
+    /** How the free space is divided: what is kept for the log, what work has reserved, and what is left for new work. */
+    public record Budget(long headroomBytes, long reservedBytes, long availableBytes, List<Shortage> shortages)
+            implements Inline {}
+
+    /** Work that lacks space on the disk; {@code work} is a code, such as {@code copy} or {@code download}. */
+    public record Shortage(String work, long missingBytes) {}
+
+    /** The memory of the key-value store. */
+    public record Store(
+            boolean memoryFull,
+            boolean memoryScarce,
+            boolean heapTooSmall,
+            long storeBytes,
+            OptionalLong storeLimitBytes)
+            implements Inline {}
+
+    /** The progress of the backup that the log brings to this member. */
+    public record Restoring(long bytes, long totalBytes) {}
+
+    /**
+     * Who can use the node.
+     *
+     * @param open whether other machines can reach it without both TLS and tokens to protect it
+     */
+    public record Security(boolean tls, boolean tokens, boolean open, Optional<Instant> certificateExpires) {}
+
+    /** Returns whether this is the status of a node, and not a response of some other server, or {@link #NONE}. */
+    public boolean isFromNode() {
+        return !role.isEmpty();
+    }
+}
