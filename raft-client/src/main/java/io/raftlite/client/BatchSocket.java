@@ -50,11 +50,10 @@ final class BatchSocket {
     private final int bufferedBytes;
     private ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
 
-    /** @param authorization the header with which it was opened */
-    BatchSocket(Socket socket, okio.Socket upgraded, Optional<String> authorization) throws IOException {
-        this.socket = socket;
-        this.upgraded = upgraded;
-        this.authorization = authorization;
+    BatchSocket(HttpCaller.Upgraded connection) throws IOException {
+        this.socket = connection.socket();
+        this.upgraded = connection.streams();
+        this.authorization = connection.authorization();
         this.input = new Input(socket.getInputStream());
         this.in = new DataInputStream(input);
         // The kernel counts its own overhead against that size.
@@ -68,9 +67,8 @@ final class BatchSocket {
     }
 
     /** Returns false if the token has changed since the connection was opened. */
-    boolean isAuthorizedLike(SentBatch batch) {
-        return authorization.equals(
-                batch.route().caller().authorization(batch.route().node()));
+    boolean wasOpenedWith(Optional<String> header) {
+        return authorization.equals(header);
     }
 
     /** Adds a request to the next write, and returns its size. */

@@ -5,156 +5,89 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.LongStream;
 
 /**
- * Sends the batches of all groups of a node on one {@link BatchSocket}, and matches the responses. A batch costs a fraction of
- * an HTTP request there. One that the node declines is repeated as a request, and gets its refusal that way.
+ * The batches that are in flight on one {@link BatchSocket}, for all groups of a node. A batch costs a fraction of an HTTP request
+ * there. One that the node declines is repeated as a request, and gets its refusal that way.
  *
- * <p>A stream that is <em>retired</em> takes no more batches, and closes when none is in flight. Thread-safe.
+ * <p>A stream that is <em>retired</em> takes no more batches, and closes when none is in flight. Thread-safe, but one thread at
+ * a time appends and writes.
  */
 final class BatchStream {
-
-    /** With its framing, a batch stays below the node's limit of 256 KiB. */
+    /** With its framing, a batch stays below {@link StreamFrames#MAX_REQUEST_BYTES}. */
     static final int MAX_BYTES = 192 << 10;
-
-    /** A destination that has commands, and no batch in flight. */
-    interface Source {
-        /** Takes its next batch; null if no command is left. */
-        @Nullable
-        SentBatch take(int maxBytes);
-
-        /** Sends its commands on another stream, or over HTTP. */
-        void resume();
-    }
 
     private record InFlight(SentBatch batch, int bytes) {}
 
-    private final BatchStreams streams;
-    private final HttpCaller caller;
     private final BatchSocket socket;
-
-    private final ArrayDeque<Source> ready = new ArrayDeque<>();
+    private final HttpCaller caller;
+    private final ResultDelivery delivery;
+    private final Runnable onRetired;
     private final Map<Integer, InFlight> inFlight = new HashMap<>();
     private long inFlightBytes;
     private int lastNumber;
-
-    /** Whether a thread takes and writes batches. */
-    private boolean isWriting;
-
-    private @Nullable Deadline timer;
     private volatile boolean isRetired;
+    private volatile boolean hasEnded;
 
-    BatchStream(BatchStreams streams, HttpCaller caller, BatchSocket socket) {
-        this.streams = streams;
-        this.caller = caller;
+    /** @param onRetired sends what has waited for a write on this stream in another way; may run several times */
+    BatchStream(BatchSocket socket, HttpCaller caller, ResultDelivery delivery, Runnable onRetired) {
         this.socket = socket;
+        this.caller = caller;
+        this.delivery = delivery;
+        this.onRetired = onRetired;
     }
 
     boolean isRetired() {
         return isRetired;
     }
 
-    /** Sends the next batch of a source, unless this stream is retired. Never blocks. */
-    boolean add(Source source) {
-        synchronized (this) {
-            if (isRetired) {
-                return false;
-            }
-            ready.add(source);
-        }
-        if (!streams.flushesLater()) {
-            flush();
-        }
-        return true;
+    boolean hasEnded() {
+        return hasEnded;
     }
 
-    /** Writes the batches that are ready. Waking a thread takes longer than that, so the caller writes unless it may block. */
-    void flush() {
-        List<Source> sources;
-        synchronized (this) {
-            if (isWriting || ready.isEmpty()) {
-                return;
-            }
-            isWriting = true;
-            sources = takeReady();
-        }
-        boolean mayBlock = false;
-        for (Source source : sources) {
-            SentBatch batch = source.take(MAX_BYTES);
-            mayBlock |= batch != null && append(batch) > socket.bufferedBytes();
-        }
-        if (mayBlock) {
-            caller.execute(this::write);
-        } else {
-            write();
-        }
-    }
-
-    private List<Source> takeReady() {
-        List<Source> sources = new ArrayList<>(ready);
-        ready.clear();
-        return sources;
-    }
-
-    /** Adds a batch to the next write, and returns how many bytes the node may not have read then. */
-    private long append(SentBatch batch) {
-        if (!socket.isAuthorizedLike(batch)) {
+    /**
+     * Adds a batch to the next write, or sends it as an HTTP request if this stream cannot take it.
+     *
+     * @return whether that write may block, because the node may not have read enough
+     */
+    boolean append(SentBatch batch) {
+        Destination to = batch.destination();
+        if (!socket.wasOpenedWith(to.caller().authorization(to.node()))) {
             retire();
         }
         synchronized (this) {
-            if (!isRetired
-                    && batch.request().length() <= MAX_BYTES
-                    && !batch.route().caller().isClosed()) {
+            if (!isRetired && batch.length() <= MAX_BYTES && !to.caller().isClosed()) {
                 int bytes = socket.append(batch.frame(++lastNumber));
                 inFlight.put(lastNumber, new InFlight(batch, bytes));
                 inFlightBytes += bytes;
-                setTimer(batch.deadline());
-                return inFlightBytes;
+                return inFlightBytes > socket.bufferedBytes();
             }
         }
-        batch.sendOverHttp();
-        return 0;
+        batch.sendOverHttp(delivery::deliver);
+        return false;
     }
 
-    private void write() {
+    void write() {
         socket.write();
-        synchronized (this) {
-            isWriting = false;
-            if (ready.isEmpty()) {
-                return;
-            }
-        }
-        // This thread may be the application's, which must not keep writing for others.
-        caller.execute(this::flush);
     }
 
-    private void setTimer(Deadline deadline) {
-        if (timer == null || deadline.atNanos() - timer.atNanos() < 0) {
-            timer = deadline;
-            caller.later(deadline.left().toNanos(), () -> expire(deadline));
-        }
+    /** Returns when each batch in flight times out. */
+    synchronized LongStream deadlinesNanos() {
+        return List.copyOf(inFlight.values()).stream()
+                .mapToLong(sent -> sent.batch.deadline().atNanos());
     }
 
     /** Fails the batches that have timed out. Their node may be gone without a reset, so later ones use a new connection. */
-    private void expire(Deadline fired) {
+    void expire() {
         List<SentBatch> late = new ArrayList<>();
         synchronized (this) {
-            if (!fired.equals(timer)) {
-                return;
-            }
-            timer = null;
             inFlight.values().removeIf(sent -> sent.batch.deadline().isOver() && late.add(sent.batch));
             isRetired |= !late.isEmpty();
-            inFlight.values().stream()
-                    .map(sent -> sent.batch.deadline())
-                    .min((one, other) -> Long.signum(one.atNanos() - other.atNanos()))
-                    .ifPresent(this::setTimer);
         }
         if (!late.isEmpty()) {
             retire();
@@ -163,14 +96,12 @@ final class BatchStream {
     }
 
     void retire() {
-        List<Source> sources;
         boolean isIdle;
         synchronized (this) {
             isRetired = true;
-            sources = takeReady();
             isIdle = inFlight.isEmpty();
         }
-        sources.forEach(Source::resume);
+        onRetired.run();
         if (isIdle) {
             cancel();
         }
@@ -181,8 +112,16 @@ final class BatchStream {
         socket.cancel();
     }
 
+    /** Makes the calling thread the one that reads. The client may have been closed while this stream was opened. */
+    void start() {
+        if (caller.isClosed()) {
+            cancel();
+        }
+        read();
+    }
+
     /** Reads and delivers responses until the connection ends, or until a slow callback passes this task to another thread. */
-    void read() {
+    private void read() {
         List<SentBatch> ended = new ArrayList<>();
         try {
             while (true) {
@@ -195,7 +134,7 @@ final class BatchStream {
                 }
                 List<SentBatch> results = List.copyOf(ended);
                 ended.clear();
-                if (!results.isEmpty() && !streams.deliver(results, this::read)) {
+                if (!results.isEmpty() && !delivery.deliver(results, this::read)) {
                     return;
                 }
             }
@@ -230,7 +169,7 @@ final class BatchStream {
             inFlightBytes -= sent.bytes;
         }
         if (frame.status() == StreamFrames.DECLINED) {
-            sent.batch.sendOverHttp();
+            sent.batch.sendOverHttp(delivery::deliver);
             return;
         }
         try {
@@ -249,18 +188,21 @@ final class BatchStream {
         }
         retire();
         socket.close();
-        streams.ended(this);
-        if (!ended.isEmpty()) {
-            caller.execute(() -> streams.deliver(ended, () -> {}));
-        }
+        hasEnded = true;
+        deliverElsewhere(ended);
         fail(lost, cause);
     }
 
     private void fail(List<SentBatch> batches, IOException cause) {
         HttpFailure failure = new HttpFailure(cause, true);
         batches.forEach(batch -> batch.end(null, failure));
+        deliverElsewhere(batches);
+    }
+
+    /** Delivers on another thread, because a callback may block, and the calling thread has more to do. */
+    private void deliverElsewhere(List<SentBatch> batches) {
         if (!batches.isEmpty()) {
-            streams.deliver(batches, () -> {});
+            caller.execute(() -> delivery.deliver(batches, () -> {}));
         }
     }
 }

@@ -70,6 +70,26 @@ final class HttpCaller implements AutoCloseable {
                     RequestContent.JSON, RequestContent.TEXT, RequestContent.BYTES, CommandFrames.CONTENT_TYPE)
             .collect(Collectors.toMap(Function.identity(), MediaType::get));
 
+    /** Is notified of what concerns the connections that {@link #upgrade} has opened. Its methods must not block. */
+    interface Listener {
+        /** Called when a node offers a stream for batches. */
+        default void onStreamOffered(URI node) {}
+
+        /** Called when a node says that it is about to stop. */
+        default void onNodeStopping(URI node) {}
+
+        /** Called when the caller that owns the connections is closed. */
+        default void onClose() {}
+    }
+
+    /**
+     * A connection that no longer carries HTTP.
+     *
+     * @param streams OkHttp's view of the socket, through which it must be closed
+     * @param authorization the header with which it was opened
+     */
+    record Upgraded(Socket socket, okio.Socket streams, Optional<String> authorization) {}
+
     /** Tracks whether a request was sent, and on which socket. */
     private final class Progress extends EventListener {
         private final long startNanos = System.nanoTime();
@@ -111,9 +131,6 @@ final class HttpCaller implements AutoCloseable {
     /** Parsed addresses; parsing one takes longer than sending a small request. */
     private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
 
-    private final BatchStreams streams;
-    private final CallbackDispatcher delivery;
-
     private final Endpoints endpoints;
     private final ClientSecurity security;
     private final MemberRoutes routes;
@@ -124,6 +141,7 @@ final class HttpCaller implements AutoCloseable {
     /** The cluster incarnation of the versions and indexes that the program has read. */
     private volatile KnownIncarnation incarnation = new KnownIncarnation();
 
+    private volatile Listener listener = new Listener() {};
     private volatile boolean closed;
 
     private HttpCaller(HttpCaller owner, Endpoints endpoints) {
@@ -133,9 +151,8 @@ final class HttpCaller implements AutoCloseable {
         this.endpoints = endpoints;
         this.threads = owner.threads;
         this.client = owner.client;
-        this.streams = owner.streams;
+        this.listener = owner.listener;
         this.routes = owner.routes;
-        this.delivery = owner.delivery;
     }
 
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
@@ -146,8 +163,6 @@ final class HttpCaller implements AutoCloseable {
     HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security, boolean usesOnlyGiven) {
         this.owner = null;
         this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
-        this.streams = new BatchStreams();
-        this.delivery = new CallbackDispatcher();
         this.security = security;
         this.timeout = timeout;
         this.endpoints = endpoints;
@@ -361,16 +376,13 @@ final class HttpCaller implements AutoCloseable {
         Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task));
     }
 
-    BatchStreams streams() {
-        return streams;
+    /** Sets the listener of this caller, and of those that will share its connections. */
+    void setListener(Listener listener) {
+        this.listener = listener;
     }
 
-    CallbackDispatcher delivery() {
-        return delivery;
-    }
-
-    /** Opens a connection for a {@link BatchStream} at {@code url}, with the credentials for {@code node}. */
-    BatchSocket upgrade(URI node, String url) throws IOException {
+    /** Opens a connection for {@link StreamFrames} at {@code url}, with the credentials for {@code node}. */
+    Upgraded upgrade(URI node, String url) throws IOException {
         Request.Builder request = request(node, "/")
                 .tag(MemberRoutes.Destination.class, null)
                 .url(url)
@@ -382,7 +394,7 @@ final class HttpCaller implements AutoCloseable {
             if (upgraded == null) {
                 throw new ProtocolException("it responds with status " + response.code());
             }
-            return new BatchSocket(
+            return new Upgraded(
                     Objects.requireNonNull(progress(call).socket),
                     upgraded,
                     Optional.ofNullable(call.request().header("Authorization")));
@@ -436,9 +448,9 @@ final class HttpCaller implements AutoCloseable {
         if ("close".equalsIgnoreCase(response.header("Connection"))) {
             // The node is about to stop. A request on an idle connection to it might get no response.
             client.connectionPool().evictAll();
-            streams.of(node).retire();
+            listener.onNodeStopping(node);
         } else if (StreamFrames.PROTOCOL.equals(response.header("Upgrade"))) {
-            streams.of(node).offered();
+            listener.onStreamOffered(node);
         }
         byte[] body = response.body().byteStream().readNBytes(MAX_BODY_BYTES + 1);
         if (body.length > MAX_BODY_BYTES) {
@@ -490,7 +502,7 @@ final class HttpCaller implements AutoCloseable {
             return;
         }
         client.dispatcher().cancelAll();
-        streams.close();
+        listener.onClose();
         threads.shutdown();
         client.connectionPool().evictAll();
     }

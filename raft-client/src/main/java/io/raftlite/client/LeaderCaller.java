@@ -32,10 +32,11 @@ final class LeaderCaller {
      * @param attemptTimeout the timeout for one node if another one can be asked afterwards
      * @param maxBlock how long a call may block while the queue is full
      */
-    LeaderCaller(HttpCaller caller, Endpoints endpoints, Duration timeout, Duration attemptTimeout, Duration maxBlock) {
-        this.batches = new BatchCaller(caller);
+    LeaderCaller(
+            BatchCaller batches, Endpoints endpoints, Duration timeout, Duration attemptTimeout, Duration maxBlock) {
+        this.batches = batches;
         this.endpoints = endpoints;
-        this.caller = caller;
+        this.caller = batches.caller();
         this.timeout = timeout;
         this.attemptTimeout = attemptTimeout;
         this.unbatched = new RequestQueue(this::send, MAX_UNBATCHED, caller::later, timeout, maxBlock);

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * are asked to forward it, because they may reach a leader that this client cannot. Attempts run one after the other,
  * so no lock is needed.
  */
-final class LeaderRequest implements BatchCaller.Reply {
+final class LeaderRequest implements Attempt.Reply {
     private static final Logger logger = LoggerFactory.getLogger(LeaderRequest.class);
     private static final int FIRST_PAUSE_MILLIS = 50;
     private static final int LAST_PAUSE_MILLIS = 500;
@@ -134,8 +134,7 @@ final class LeaderRequest implements BatchCaller.Reply {
         currentNode = node;
         begunNanos = System.nanoTime();
         Duration limit = request.attemptTimeout(deadline.left(begunNanos), attemptTimeout);
-        BatchCaller.Call call = new BatchCaller.Call(request, forwarding, Deadline.in(limit, begunNanos), this);
-        batches.call(node, call);
+        batches.call(node, new Attempt(request, forwarding, Deadline.in(limit, begunNanos), this));
     }
 
     /** Returns whether the leader is silent, and any other node can serve the request. Its own forwarding is faster. */

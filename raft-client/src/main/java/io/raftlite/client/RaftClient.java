@@ -52,6 +52,7 @@ import javax.net.ssl.X509TrustManager;
 public final class RaftClient implements AutoCloseable {
 
     private final Builder settings;
+    private final BatchCaller batches;
     private final HttpCaller caller;
     final ClientContext cluster;
     private final LeaseRenewer leases;
@@ -67,17 +68,19 @@ public final class RaftClient implements AutoCloseable {
         this(
                 builder,
                 new Endpoints(builder.endpoints),
-                endpoints -> new HttpCaller(builder.timeout, endpoints, builder.security(), builder.usesOnlyEndpoints));
+                endpoints -> new BatchCaller(
+                        new HttpCaller(builder.timeout, endpoints, builder.security(), builder.usesOnlyEndpoints)));
     }
 
-    private RaftClient(Builder builder, Endpoints endpoints, Function<Endpoints, HttpCaller> connections) {
+    private RaftClient(Builder builder, Endpoints endpoints, Function<Endpoints, BatchCaller> connections) {
         Duration timeout = builder.timeout;
         this.settings = builder;
-        this.caller = connections.apply(endpoints);
+        this.batches = connections.apply(endpoints);
+        this.caller = batches.caller();
         // There must be time for another attempt.
         Duration attemptTimeout =
                 Durations.min(builder.attemptTimeout, timeout.multipliedBy(3).dividedBy(4));
-        LeaderCaller leader = new LeaderCaller(caller, endpoints, timeout, attemptTimeout, builder.maxBlock);
+        LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, builder.maxBlock);
         ClientFutures calls = new ClientFutures(builder.executor, caller::isClosed, builder.meter);
         this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
         this.leases = new LeaseRenewer(cluster);
@@ -384,7 +387,7 @@ public final class RaftClient implements AutoCloseable {
         List<URI> endpoints = settings.endpoints.stream()
                 .map(node -> Endpoint.group(node, name))
                 .toList();
-        RaftClient group = new RaftClient(settings, cluster.endpoints().ofGroup(endpoints), caller::sharedBy);
+        RaftClient group = new RaftClient(settings, cluster.endpoints().ofGroup(endpoints), batches::sharedBy);
         ofGroups.add(group.leases);
         return group;
     }

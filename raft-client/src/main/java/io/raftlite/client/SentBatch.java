@@ -1,54 +1,45 @@
 package io.raftlite.client;
 
-import io.raftlite.client.BatchCaller.Call;
 import io.raftlite.protocol.StreamFrames;
 import java.net.ProtocolException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for one destination, from their sending until their results are delivered. Used by one thread at a time. */
 final class SentBatch {
-    /**
-     * The destination of a batch.
-     *
-     * @param path that of the request, below {@code node}
-     * @param target the same below the port of the node
-     */
-    record Route(HttpCaller caller, URI node, String path, String target) {}
-
-    private final Route route;
-    private final List<Call> calls;
+    private final Destination destination;
+    private final List<Attempt> attempts;
     private final Runnable resume;
     private final ClientRequest request;
     private final Deadline deadline;
-
     private @Nullable NodeResponse response;
     private @Nullable Throwable failure;
 
     /** @param resume lets the destination send its next batch */
-    SentBatch(Route route, List<Call> calls, Runnable resume) {
-        this.route = route;
-        this.calls = calls;
+    SentBatch(Destination destination, List<Attempt> attempts, Runnable resume) {
+        this.destination = destination;
+        this.attempts = attempts;
         this.resume = resume;
-        List<ClientRequest> requests = new ArrayList<>(calls.size());
-        Deadline urgent = calls.get(0).deadline();
-        for (Call call : calls) {
-            requests.add(call.request());
-            urgent = call.deadline().atNanos() - urgent.atNanos() < 0 ? call.deadline() : urgent;
+        List<ClientRequest> requests = new ArrayList<>(attempts.size());
+        Deadline urgent = attempts.get(0).deadline();
+        for (Attempt attempt : attempts) {
+            requests.add(attempt.request());
+            urgent = attempt.deadline().atNanos() - urgent.atNanos() < 0 ? attempt.deadline() : urgent;
         }
         this.request = ClientRequest.batchOf(requests);
         this.deadline = urgent;
     }
 
-    Route route() {
-        return route;
+    Destination destination() {
+        return destination;
     }
 
-    ClientRequest request() {
-        return request;
+    /** Returns the size of the commands in bytes. */
+    int length() {
+        return request.length();
     }
 
     /** Returns the deadline of the most urgent command. */
@@ -59,20 +50,33 @@ final class SentBatch {
     /** Returns the frame with which a stream sends this batch. */
     StreamFrames.Request frame(int number) {
         String incarnation = request.incarnation().map(KnownIncarnation::disks).orElse("");
-        return new StreamFrames.Request(
-                number,
-                route.target,
-                incarnation,
-                ByteBuffer.wrap(request.content().orElseThrow().bytes()));
+        ByteBuffer body = ByteBuffer.wrap(request.content().orElseThrow().bytes());
+        return new StreamFrames.Request(number, destination.target(), incarnation, body);
     }
 
     /** Reads the response from a stream, and records its cluster incarnation. */
     NodeResponse read(StreamFrames.Response frame) throws ProtocolException {
         if (frame.status() == NodeResponse.OK && !frame.incarnation().isEmpty()) {
             request.incarnation().ifPresent(own -> own.update(frame.incarnation()));
-            route.caller.incarnation().update(frame.incarnation());
+            destination.caller().incarnation().update(frame.incarnation());
         }
-        return NodeResponse.of(route.node, frame.status(), frame.location(), frame.type(), frame.body());
+        return NodeResponse.of(destination.node(), frame.status(), frame.location(), frame.type(), frame.body());
+    }
+
+    /** Sends the batch as an HTTP request on another thread, which passes it to {@code ended} with its response or failure. */
+    void sendOverHttp(Consumer<SentBatch> ended) {
+        destination.caller().execute(() -> ended.accept(send()));
+    }
+
+    private SentBatch send() {
+        try {
+            return end(
+                    destination.caller().callBlocking(destination.node(), request, destination.path(), deadline.left()),
+                    null);
+        } catch (Throwable reason) {
+            // Each command must fail with any error, and the next batch must be sent.
+            return end(null, reason);
+        }
     }
 
     /** Records the response or the failure. */
@@ -82,56 +86,27 @@ final class SentBatch {
         return this;
     }
 
-    /** Sends the batch as an HTTP request on another thread, and delivers its results. */
-    void sendOverHttp() {
-        route.caller.execute(() -> {
-            if (deliver(List.of(send()), this::resume)) {
-                resume();
-            }
-        });
-    }
-
-    /** Sends the batch as an HTTP request, and waits for the response. */
-    private SentBatch send() {
-        try {
-            return end(route.caller.callBlocking(route.node, request, route.path, deadline.left()), null);
-        } catch (Throwable reason) {
-            // Each command must fail with any error, and the next batch must be sent.
-            return end(null, reason);
+    /** Adds a task for each command, which gives it its result. */
+    void addRepliesTo(List<Runnable> replies) {
+        for (int i = 0; i < attempts.size(); i++) {
+            int position = i;
+            replies.add(() -> reply(position));
         }
-    }
-
-    void resume() {
-        resume.run();
-    }
-
-    /**
-     * Completes the commands of batches that have ended.
-     *
-     * @param continuation the next task of this thread; another thread runs it if the callbacks take long
-     * @return whether this thread must still run {@code duty}
-     */
-    static boolean deliver(List<SentBatch> batches, Runnable continuation) {
-        List<Runnable> replies = new ArrayList<>();
-        for (SentBatch batch : batches) {
-            for (int i = 0; i < batch.calls.size(); i++) {
-                int position = i;
-                replies.add(() -> batch.reply(position));
-            }
-        }
-        CallbackDispatcher delivery = batches.get(0).route.caller.delivery();
-        return delivery.dispatch(replies.size(), i -> replies.get(i).run(), continuation);
     }
 
     private void reply(int position) {
-        BatchCaller.Reply reply = calls.get(position).reply();
+        Attempt.Reply reply = attempts.get(position).reply();
         if (response == null || response.each().isEmpty()) {
             reply.take(response, failure);
-        } else if (response.each().size() == calls.size()) {
+        } else if (response.each().size() == attempts.size()) {
             reply.take(response.each().get(position), null);
         } else {
             // The results cannot be matched to commands, so each command may have been done.
             reply.take(null, new HttpFailure(new ProtocolException("it did not respond to each command once"), true));
         }
+    }
+
+    void resume() {
+        resume.run();
     }
 }

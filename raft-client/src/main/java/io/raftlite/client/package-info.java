@@ -18,7 +18,7 @@
  *   {@link SessionWriter}      numbers writes, so that repeated ones are recognised
  *   {@link KnownIncarnation}   the cluster incarnation of a session or a position
  *   {@link RequestQueue}       sends all other requests; both are a {@link BoundedSendQueue}
- *   {@link BatchCaller}        puts queued commands into one request
+ *   {@link NodeQueue}          the commands that wait for one node; sends them in batches
  *   {@link BatchStream}        sends the batches of all groups of a node on one connection
  * Leases and watches
  *   {@link LeaseRenewer}       renews leases

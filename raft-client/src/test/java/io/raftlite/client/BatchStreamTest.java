@@ -38,12 +38,12 @@ class BatchStreamTest {
     @BeforeEach
     void open() throws IOException {
         port.setSoTimeout(60_000);
-        BatchStreams.Port node = caller.streams().of(url);
-        node.offered();
-        assertThat(node.stream(caller, url)).isNull();
+        BatchStreams streams = batches.queues().of(url).streams();
+        streams.offered();
+        streams.openIfOffered(caller, url);
         stream = accept("GET /api/v1/batches ");
         write(stream, "HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: raft-lite-batches\r\n\r\n");
-        await().pollInterval(Duration.ofMillis(2)).atMost(LONG).until(() -> node.stream(caller, url) != null);
+        await().pollInterval(Duration.ofMillis(2)).atMost(LONG).until(() -> streams.current() != null);
     }
 
     @AfterEach
@@ -74,13 +74,13 @@ class BatchStreamTest {
     /** Completes with the status of the response, or with how the command has failed. */
     private CompletableFuture<String> send(String group, String command, Duration timeout) {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        BatchCaller.Reply reply = (response, failure) -> outcome.complete(
+        Attempt.Reply reply = (response, failure) -> outcome.complete(
                 response != null
                         ? String.valueOf(response.status())
                         : ((HttpFailure) failure).sent() ? "unknown" : "not sent");
         batches.call(
                 Endpoint.group(url, group),
-                new BatchCaller.Call(ClientRequest.command(command), true, Deadline.in(timeout), reply));
+                new Attempt(ClientRequest.command(command), true, Deadline.in(timeout), reply));
         return outcome;
     }
 
@@ -158,11 +158,21 @@ class BatchStreamTest {
     }
 
     @Test
+    void a_command_behind_a_batch_without_a_response_fails_unsent_and_the_batch_still_times_out() throws IOException {
+        Duration timeout = Duration.ofSeconds(2);
+        CompletableFuture<String> sent = send("a", "SET x=1", timeout);
+        CompletableFuture<String> waiting = send("a", "SET x=2", Duration.ofMillis(1_100));
+
+        assertThat(waiting.join()).isEqualTo("not sent");
+        assertThat(sent.join()).isEqualTo("unknown");
+    }
+
+    @Test
     void closing_also_ends_a_stream_that_another_one_has_replaced() throws IOException {
         CompletableFuture<String> sent = send("a", "SET x=1", Duration.ofMinutes(20));
         read();
         Socket replaced = stream;
-        caller.streams().of(url).retire();
+        batches.queues().onNodeStopping(url);
         open();
 
         caller.close();

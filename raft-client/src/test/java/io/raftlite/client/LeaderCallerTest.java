@@ -35,7 +35,7 @@ class LeaderCallerTest {
         third.status("C", "leader", 5, 9, List.of(third.url()));
         Endpoints endpoints = new Endpoints(List.of(first.url()));
         try (HttpCaller caller = new HttpCaller(LIMIT, endpoints, FakeNode.noSecurity())) {
-            LeaderCaller leader = new LeaderCaller(caller, endpoints, LIMIT, LIMIT, LIMIT);
+            LeaderCaller leader = new LeaderCaller(new BatchCaller(caller), endpoints, LIMIT, LIMIT, LIMIT);
 
             leader.send(REQUEST).join();
             awaitEndpoints(endpoints, List.of(first.url(), second.url()));
