@@ -19,6 +19,8 @@ import io.raftlite.node.calls.CallReader;
 import io.raftlite.node.calls.CallRequest;
 import io.raftlite.node.calls.CallWriter;
 import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.node.calls.ResultReceiver;
+import io.raftlite.node.calls.ResultRelay;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.LeaderPin;
@@ -104,15 +106,15 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
         List<CompletableFuture<Applied>> results = new ArrayList<>(calls.size());
         List<CallRequest> commands = new ArrayList<>(calls.size());
         for (Call call : calls) {
+            CompletableFuture<Applied> result = new CompletableFuture<>();
+            results.add(result);
+            ResultReceiver receiver = batch.expect(result, NodeCalls::noMemory);
             if (!status.isLeader() || lifecycle.isStopping()) {
-                results.add(CompletableFuture.failedFuture(
-                        new RaftException.NotLeader(status.isLeader() ? NodeId.NONE : status.leader())));
+                receiver.onFailure(new RaftException.NotLeader(status.isLeader() ? NodeId.NONE : status.leader()));
             } else if (call instanceof Call.Submit) {
-                CompletableFuture<Applied> result = batch.newResult(NodeCalls::noMemory);
-                results.add(result);
-                commands.add(new CallRequest(call, result));
+                commands.add(new CallRequest(call, receiver));
             } else {
-                results.add(batch.relay(execute(call), NodeCalls::noMemory));
+                receiver.receiveFrom(execute(call));
             }
         }
         if (!commands.isEmpty()) {
@@ -179,8 +181,8 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
     public void execute(List<CallRequest> together) {
         engine.loop()
                 .request(
-                        replica -> together.forEach(one -> executeOnLoop(replica, one.call(), one.result())),
-                        refused -> together.forEach(one -> one.result().completeExceptionally(refused)));
+                        replica -> together.forEach(one -> executeOnLoop(replica, one)),
+                        refused -> together.forEach(one -> one.result().onFailure(refused)));
     }
 
     /** Opens a session, unless its client has used up its quota. Sessions in flight may be counted twice, but are never missed. */
@@ -197,9 +199,17 @@ final class NodeCalls implements CallContext, Callee, AutoCloseable {
                         opening.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1));
     }
 
+    private void executeOnLoop(Replica replica, CallRequest request) {
+        if (request.call() instanceof Call.Submit submit) {
+            submit.execute(replica, new ResultRelay(engine.meters().counted(request.result())));
+        } else {
+            executeOnLoop(replica, request.call(), new ResultRelay(request.result()));
+        }
+    }
+
     private void executeOnLoop(Replica replica, Call call, CompletableFuture<Applied> result) {
-        if (call instanceof Call.Submit submit) {
-            submit.execute(replica, engine.meters().counted(result));
+        if (call instanceof Call.Submit) {
+            executeOnLoop(replica, new CallRequest(call, ResultReceiver.completing(result)));
         } else if (call instanceof Call.Read read) {
             engine.read(replica, read, result);
         } else {

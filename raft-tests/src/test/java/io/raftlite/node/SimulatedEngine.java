@@ -27,6 +27,8 @@ import io.raftlite.node.calls.CallRequest;
 import io.raftlite.node.calls.CallWriter;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.FutureCompleter;
+import io.raftlite.node.calls.ResultReceiver;
+import io.raftlite.node.calls.ResultRelay;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.EventLoop;
 import io.raftlite.node.engine.StatusMonitor;
@@ -262,15 +264,15 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     @Override
     public CompletableFuture<Applied> execute(Call call) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
-        execute(List.of(new CallRequest(call, result)));
+        execute(List.of(new CallRequest(call, ResultReceiver.completing(result))));
         return result;
     }
 
     @Override
     public void execute(List<CallRequest> together) {
         loop.request(
-                own -> together.forEach(one -> one.call().execute(own, one.result())),
-                refused -> together.forEach(one -> one.result().completeExceptionally(refused)));
+                own -> together.forEach(one -> one.call().execute(own, new ResultRelay(one.result()))),
+                refused -> together.forEach(one -> one.result().onFailure(refused)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.raftlite.node.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.node.calls.CallRequest;
+import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.MemoryBudgets;
@@ -63,11 +64,15 @@ public abstract class BatchRequest {
         items.add(new Item(new CompletableFuture<>(), problem));
     }
 
-    /** Adds a command or a query, and returns the future for its result; see {@link BatchResults#newResult}. */
-    protected final CompletableFuture<Applied> add(UnaryOperator<Applied> onNoMemory) {
-        CompletableFuture<Applied> result = memory.newResult(onNoMemory);
+    /** Adds a query, and returns the receiver of its result. */
+    protected final ResultReceiver addQuery() {
+        return add(new CompletableFuture<>(), BatchResults.REFUSE_QUERY);
+    }
+
+    /** Adds a command, and returns the receiver that completes {@code result}; see {@link BatchResults#expect}. */
+    protected final ResultReceiver add(CompletableFuture<Applied> result, UnaryOperator<Applied> onNoMemory) {
         items.add(new Item(result, null));
-        return result;
+        return memory.expect(result, onNoMemory);
     }
 
     /** Submits the commands, at the leader if {@code needsLeader}, and returns the response. */

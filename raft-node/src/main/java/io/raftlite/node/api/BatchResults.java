@@ -2,6 +2,7 @@ package io.raftlite.node.api;
 
 import io.raftlite.RaftException;
 import io.raftlite.http.ByteBudget;
+import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.replica.Applied;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,60 +40,40 @@ public final class BatchResults implements AutoCloseable {
     }
 
     /**
-     * Returns the future for the result of one command.
+     * Returns the receiver for the result of one command, which completes {@code result}.
      *
      * @param onNoMemory returns a replacement for a result without memory, or throws a {@link RaftException}
      */
-    public CompletableFuture<Applied> newResult(UnaryOperator<Applied> onNoMemory) {
+    public ResultReceiver expect(CompletableFuture<Applied> result, UnaryOperator<Applied> onNoMemory) {
         missing.incrementAndGet();
-        return new CompletableFuture<>() {
+        return new ResultReceiver() {
             @Override
-            public boolean complete(Applied applied) {
+            public void onResult(Applied applied) {
                 int size = applied.result().remaining();
-                if (size <= SHORT_BYTES || take(size)) {
-                    return counted(super.complete(applied));
-                }
                 try {
-                    return counted(super.complete(onNoMemory.apply(applied)));
+                    count(result.complete(size <= SHORT_BYTES || take(size) ? applied : onNoMemory.apply(applied)));
                 } catch (RaftException refusal) {
-                    return completeExceptionally(refusal);
+                    onFailure(refusal);
                 }
             }
 
             @Override
-            public boolean completeExceptionally(Throwable failure) {
-                return counted(super.completeExceptionally(failure));
+            public void onFailure(Throwable failure) {
+                count(result.completeExceptionally(failure));
             }
         };
     }
 
-    private boolean counted(boolean isNew) {
+    private void count(boolean isNew) {
         if (isNew && missing.decrementAndGet() == 0) {
             all.complete(null);
         }
-        return isNew;
     }
 
-    /** Completes when every result has arrived or failed. Call it once, after the last {@link #newResult}. */
+    /** Completes when every result has arrived or failed. Call it once, after the last {@link #expect}. */
     public CompletableFuture<Void> all() {
-        counted(true);
+        count(true);
         return all;
-    }
-
-    /** Returns a future that holds the result of {@code begun}, with the limit of {@link #newResult}. */
-    public CompletableFuture<Applied> relay(CompletableFuture<Applied> begun, UnaryOperator<Applied> onNoMemory) {
-        return relay(begun, newResult(onNoMemory));
-    }
-
-    static CompletableFuture<Applied> relay(CompletableFuture<Applied> begun, CompletableFuture<Applied> result) {
-        var unused = begun.whenComplete((applied, failure) -> {
-            if (failure == null) {
-                result.complete(applied);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        return result;
     }
 
     private synchronized boolean take(long more) {

@@ -38,8 +38,9 @@ final class MachineBatch extends BatchRequest {
                 refuse(tooLarge.get());
                 continue;
             }
-            CompletableFuture<Applied> result = add(MachineBatch::unknownOutcome);
-            callRequests.add(CallRequest.command(framed.command(), framed.origin(), result));
+            CompletableFuture<Applied> result = new CompletableFuture<>();
+            callRequests.add(
+                    CallRequest.command(framed.command(), framed.origin(), add(result, MachineBatch::unknownOutcome)));
             if (WriteLog.isOn()) {
                 var unused =
                         result.thenAccept(applied -> MachineHandlers.log(gateway, request, framed.command(), applied));
@@ -53,7 +54,7 @@ final class MachineBatch extends BatchRequest {
                 ? overloaded()
                 : gateway.query(request, reader -> {
                     for (Framed query : commands) {
-                        var unused = BatchResults.relay(reader.apply(query.command()), add(BatchResults.REFUSE_QUERY));
+                        addQuery().receiveFrom(reader.apply(query.command()));
                     }
                     return response();
                 });

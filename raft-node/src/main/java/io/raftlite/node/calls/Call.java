@@ -41,17 +41,18 @@ public sealed interface Call {
             return owner != SessionOwners.ANYBODY;
         }
 
+        /** {@inheritDoc} The future should be a {@link ResultRelay}, because the result may be large. */
         @Override
         public void execute(Replica replica, CompletableFuture<Applied> result) {
             if (!isOwned() || !(origin instanceof Origin.Keyed key)) {
-                replica.submit(command, origin, new ResultRelay(result));
+                replica.submit(command, origin, result);
                 return;
             }
             // The program that embeds the node is exempt from the quota of a client.
             long client = owner == SessionOwners.PROGRAM ? SessionOwners.ANYBODY : owner;
             // An earlier command with the same key counts too: a leader of release 1.0 or 1.1 may have logged it
             // without an owner.
-            replica.submit(command, new Sender(key.ownedBy(owner), key, client), new ResultRelay(result));
+            replica.submit(command, new Sender(key.ownedBy(owner), key, client), result);
         }
 
         @Override

@@ -154,9 +154,10 @@ final class CallQueue implements AutoCloseable {
             for (CallRequest one : together) {
                 Optional<RaftException> refusal = refusal(one.call());
                 if (refusal.isPresent()) {
-                    refused.add(() -> one.result().completeExceptionally(refusal.get()));
+                    refused.add(() -> one.result().onFailure(refusal.get()));
                 } else {
-                    enqueue(open(one.call(), false, last > before ? last : PendingCall.AFTER_NONE, one.result()));
+                    long after = last > before ? last : PendingCall.AFTER_NONE;
+                    enqueue(open(one.call(), false, after, new ResultRelay(one.result())));
                 }
             }
         }
@@ -168,14 +169,15 @@ final class CallQueue implements AutoCloseable {
 
     /** Takes over a call that has failed at this node while {@code leader} led, and retries it if that is safe. */
     void resume(CallRequest request, NodeId leader, Throwable failure) {
+        ResultRelay result = new ResultRelay(request.result());
         PendingCall pending;
         synchronized (this) {
             pending = refusal(request.call()).isPresent()
                     ? null
-                    : open(request.call(), false, PendingCall.AFTER_ALL, request.result());
+                    : open(request.call(), false, PendingCall.AFTER_ALL, result);
         }
         if (pending == null) {
-            completer.complete(request.result(), null, failure);
+            completer.complete(result, null, failure);
         } else {
             ended(pending, null, failure, new Attempt(leader, true)).run();
             startTimer();

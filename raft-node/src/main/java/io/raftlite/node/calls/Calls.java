@@ -170,7 +170,7 @@ public final class Calls implements AutoCloseable {
             Optional<RaftException> refusal =
                     one.call() instanceof Call.Submit submit ? context.refusal(submit.command()) : Optional.empty();
             if (refusal.isPresent()) {
-                one.result().completeExceptionally(refusal.get());
+                one.result().onFailure(refusal.get());
             } else if (one.call() instanceof Call.Read read) {
                 local.add(
                         read.consistency() == Consistency.STALE
@@ -214,31 +214,20 @@ public final class Calls implements AutoCloseable {
     /** Executes one command like {@link #execute(String, List)}. Its bytes must not change. */
     public CompletableFuture<Applied> execute(String client, ByteBuffer command, Origin origin) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
-        execute(client, List.of(CallRequest.command(command, origin, result)));
+        execute(client, List.of(CallRequest.command(command, origin, ResultReceiver.completing(result))));
         return result;
     }
 
-    /** The future of a call that is first tried at this node. If it fails, as after a change of leader, a queue takes it over. */
-    private static final class LocalFirst extends CompletableFuture<Applied> {
-        private final CallRequest execute;
-        private final CallQueue queue;
-        private final NodeId leader;
-
-        LocalFirst(CallRequest execute, CallQueue queue, NodeId leader) {
-            this.execute = execute;
-            this.queue = queue;
-            this.leader = leader;
+    /** Receives the result of a call that is first tried at this node. If it fails, as after a change of leader, a queue takes it over. */
+    private record LocalFirst(CallRequest request, CallQueue queue, NodeId leader) implements ResultReceiver {
+        @Override
+        public void onResult(Applied applied) {
+            request.result().onResult(applied);
         }
 
         @Override
-        public boolean complete(Applied applied) {
-            return execute.result().complete(applied);
-        }
-
-        @Override
-        public boolean completeExceptionally(Throwable failure) {
-            queue.resume(execute, leader, failure);
-            return true;
+        public void onFailure(Throwable failure) {
+            queue.resume(request, leader, failure);
         }
     }
 

@@ -6,26 +6,36 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A future that forwards the result of a command to another future, and keeps no reference to it. The replica keeps the
- * futures of all commands that are applied together until the last one is done, so large results in them could use up the
- * memory.
+ * Passes a result to a receiver, once, where a future is required. It keeps no reference to the result, and so it never becomes
+ * done. The replica keeps the futures of all commands that are applied together until the last one has its result, so large
+ * results in them could use up the memory.
  */
 public final class ResultRelay extends CompletableFuture<Applied> {
-    private final AtomicReference<@Nullable CompletableFuture<Applied>> waiting;
+    private final AtomicReference<@Nullable ResultReceiver> waiting;
 
-    public ResultRelay(CompletableFuture<Applied> waiting) {
-        this.waiting = new AtomicReference<>(waiting);
+    public ResultRelay(ResultReceiver receiver) {
+        this.waiting = new AtomicReference<>(receiver);
+    }
+
+    public ResultRelay(CompletableFuture<Applied> future) {
+        this(ResultReceiver.completing(future));
     }
 
     @Override
     public boolean complete(Applied applied) {
-        CompletableFuture<Applied> result = waiting.getAndSet(null);
-        return result != null && result.complete(applied);
+        ResultReceiver receiver = waiting.getAndSet(null);
+        if (receiver != null) {
+            receiver.onResult(applied);
+        }
+        return receiver != null;
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-        CompletableFuture<Applied> result = waiting.getAndSet(null);
-        return result != null && result.completeExceptionally(failure);
+        ResultReceiver receiver = waiting.getAndSet(null);
+        if (receiver != null) {
+            receiver.onFailure(failure);
+        }
+        return receiver != null;
     }
 }

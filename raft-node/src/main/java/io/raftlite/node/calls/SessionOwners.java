@@ -104,7 +104,7 @@ final class SessionOwners {
         Optional<RaftException> refusal = Objects.requireNonNull(owners.get(session))
                 .handle((owner, failure) -> failure != null ? lookupFailed(failure) : refusal(session, owner, own))
                 .join();
-        refusal.ifPresent(one.result()::completeExceptionally);
+        refusal.ifPresent(one.result()::onFailure);
         return refusal.isEmpty();
     }
 

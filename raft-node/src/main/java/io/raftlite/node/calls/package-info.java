@@ -5,6 +5,7 @@
  *   Calls                       finds the leader, and retries while that cannot apply a command twice
  *   CallQueue                   keeps calls in order, and sends many in one request
  *   PendingCall                 tracks whether the outcome of one call is known
+ *   ResultReceiver, ResultRelay take a result from the replica to its request
  *   CallWriter, CallReader      the wire format of forwarded calls
  *   CallContext                 what these classes need from the node
  * </pre>

@@ -7,9 +7,9 @@ import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.http.Inbox;
 import io.raftlite.node.api.FsyncTimes;
+import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.replica.Applied;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -177,22 +177,19 @@ public final class Meters {
         problems.add(code);
     }
 
-    /**
-     * Returns a future that counts the outcome of a command, and completes the given one. It costs less than a
-     * callback.
-     */
-    public CompletableFuture<Applied> counted(CompletableFuture<Applied> response) {
-        return new CompletableFuture<>() {
+    /** Returns a receiver that counts the outcome of a command, and passes it to {@code next}. */
+    public ResultReceiver counted(ResultReceiver next) {
+        return new ResultReceiver() {
             @Override
-            public boolean complete(Applied applied) {
+            public void onResult(Applied applied) {
                 commands.add(applied.replayed() ? "replayed" : "applied");
-                return response.complete(applied);
+                next.onResult(applied);
             }
 
             @Override
-            public boolean completeExceptionally(Throwable failure) {
+            public void onFailure(Throwable failure) {
                 commands.add(outcome(failure));
-                return response.completeExceptionally(failure);
+                next.onFailure(failure);
             }
         };
     }

@@ -6,6 +6,7 @@ import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.calls.CallRequest;
+import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -23,6 +24,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -191,12 +193,14 @@ final class StoreWrites {
     CompletableFuture<ApiResponse> writeAll(
             ApiRequest request, List<ByteBuffer> commands, Function<Applied, ApiResponse> response) {
         return gateway.write(request, () -> {
-            List<CallRequest> together = commands.stream()
-                    .map(command -> CallRequest.command(command, new Origin.Anonymous(), new CompletableFuture<>()))
-                    .toList();
+            List<CompletableFuture<Applied>> all = new ArrayList<>();
+            List<CallRequest> together = new ArrayList<>();
+            for (ByteBuffer command : commands) {
+                CompletableFuture<Applied> result = new CompletableFuture<>();
+                all.add(result);
+                together.add(CallRequest.command(command, new Origin.Anonymous(), ResultReceiver.completing(result)));
+            }
             node.calls().execute(together);
-            List<CompletableFuture<Applied>> all =
-                    together.stream().map(CallRequest::result).toList();
             return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
                     .thenCompose(done -> all.get(all.size() - 1))
                     .thenApply(response);

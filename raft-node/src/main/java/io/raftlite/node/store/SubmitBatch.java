@@ -88,7 +88,7 @@ final class SubmitBatch extends BatchRequest {
                 ByteBuffer query = Query.of(get.get());
                 isRead.set(position);
                 reads.add(new Read(text, query, callRequests.size()));
-                callRequests.add(CallRequest.query(query, consistency, add(BatchResults.REFUSE_QUERY)));
+                callRequests.add(CallRequest.query(query, consistency, addQuery()));
                 return;
             }
             refusal = writes.refusal(request.sender().rights(), text);
@@ -96,8 +96,8 @@ final class SubmitBatch extends BatchRequest {
         if (refusal.isPresent()) {
             refuse(refusal.get());
         } else {
-            callRequests.add(CallRequest.command(
-                    text, body.origin(), writes.logged(request.sender(), text, add(StoreWrites::withoutText))));
+            CompletableFuture<Applied> result = writes.logged(request.sender(), text, new CompletableFuture<>());
+            callRequests.add(CallRequest.command(text, body.origin(), add(result, StoreWrites::withoutText)));
         }
     }
 

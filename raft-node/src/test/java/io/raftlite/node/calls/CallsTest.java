@@ -526,11 +526,15 @@ class CallsTest {
 
     /** Makes commands together, and returns their results. */
     private List<CompletableFuture<Applied>> ask(Origin origin, String... commands) {
-        List<CallRequest> together = Stream.of(commands)
-                .map(command -> CallRequest.command(bytes(command), origin, new CompletableFuture<>()))
-                .toList();
+        List<CompletableFuture<Applied>> results = new ArrayList<>();
+        List<CallRequest> together = new ArrayList<>();
+        for (String command : commands) {
+            CompletableFuture<Applied> result = new CompletableFuture<>();
+            results.add(result);
+            together.add(CallRequest.command(bytes(command), origin, ResultReceiver.completing(result)));
+        }
         requests.execute(together);
-        return together.stream().map(CallRequest::result).toList();
+        return results;
     }
 
     @Test

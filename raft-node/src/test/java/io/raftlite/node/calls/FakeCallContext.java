@@ -180,7 +180,9 @@ public final class FakeCallContext implements CallContext {
         asked.add(new Request(
                 SELF,
                 together.stream().map(CallRequest::call).toList(),
-                together.stream().map(CallRequest::result).toList()));
+                together.stream()
+                        .<CompletableFuture<Applied>>map(one -> new ResultRelay(one.result()))
+                        .toList()));
     }
 
     @Override
