@@ -233,7 +233,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         }
         long exactBytes = BackupFormat.contentBytes(file);
         BackupHeader header = BackupFormat.header(file);
-        continueAbove(header, header.resumeTimeMillis(Instant.now()), () -> others);
+        continueAbove(header, header.resumeTimeMillis(Instant.now()), others);
         try (InputStream content = BackupFormat.content(file)) {
             return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
         }
@@ -256,21 +256,16 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     }
 
     /**
-     * Makes the log continue above the indexes of a backup from another log; its time stays. Call it after all checks, and before
-     * the first command of the restore. Blocks.
+     * Makes the log continue above the indexes of a backup from another log, and at {@code timeMillis} or later. Call it after all
+     * checks, and before the first command of the restore. Blocks.
      */
-    public void continueAbove(BackupHeader backup) throws IOException {
-        continueAbove(backup, 0, this::askOthers);
-    }
-
-    private void continueAbove(BackupHeader backup, long timeMillis, Supplier<Map<NodeId, PeerReport>> others)
-            throws IOException {
+    private void continueAbove(BackupHeader backup, long timeMillis, Map<NodeId, PeerReport> others) throws IOException {
         Status status = node.status();
         if (backup.logId() != 0 && backup.logId() == status.logId()) {
             return;
         }
         // A member that does not respond prevents no jump: it gets the leader's snapshot when it is back.
-        Optional<NodeId> old = others.get().entrySet().stream()
+        Optional<NodeId> old = others.entrySet().stream()
                 .filter(member -> member.getValue().isBefore(1, 3))
                 .map(Map.Entry::getKey)
                 .findFirst();
@@ -310,7 +305,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     /**
      * Sends content to {@link SelfRestoringMachine#replace} of every member, and returns the index of that call. The log
-     * {@linkplain #continueAbove(BackupHeader) continues above} the backup. Blocks.
+     * continues above the backup. Blocks.
      *
      * @param first a command of the machine, which precedes the chunks
      * @param check gets the status of each other member before the first command, and may throw. The status is
@@ -325,22 +320,8 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
             new RestoreCapacity(node, restorable, space).require(others, maxBytes, 0);
         }
-        continueAbove(backup, 0, () -> others);
+        continueAbove(backup, 0, others);
         return new RestoreSender(this, this::awaitCompletion).restore(content, maxBytes, List.of(first));
-    }
-
-    /**
-     * Checks the disks of all members for a backup that the machine restores with commands of its own. Blocks.
-     *
-     * @throws RaftException.Rejected if one lacks the space
-     */
-    public void requireSpaceForCommands(long backupBytes) {
-        if (backupBytes > DiskBudget.SMALL_BYTES) {
-            try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
-                // The log has the backup once, and so has the next snapshot.
-                new RestoreCapacity(node, restorable, space).requireDisks(askOthers(), 2 * backupBytes, 0);
-            }
-        }
     }
 
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */

@@ -78,7 +78,7 @@ final class RestoreCapacity {
      *
      * @param trialBytes what this member needs before the restore begins
      */
-    void requireDisks(Map<NodeId, PeerReport> others, long diskBytes, long trialBytes) {
+    private void requireDisks(Map<NodeId, PeerReport> others, long diskBytes, long trialBytes) {
         try {
             space.require(Math.max(diskBytes, trialBytes));
         } catch (IOException noSpace) {

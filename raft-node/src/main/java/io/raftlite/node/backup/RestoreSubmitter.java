@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /** Submits the commands of a restore, and waits for them. Its exceptions say whether the state may have changed. */
-public interface RestoreSubmitter {
+interface RestoreSubmitter {
     /** Submits a command to the leader. */
     CompletableFuture<Applied> submit(ByteBuffer command);
 

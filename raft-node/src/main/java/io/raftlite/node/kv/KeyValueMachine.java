@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import java.util.function.LongConsumer;
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -422,9 +423,9 @@ public final class KeyValueMachine implements StateMachine {
     }
 
     /** Applies the last command of a {@link StoreReplacement}, which also drops an open load. */
-    void replace(long index, Supplier<InputStream> content) throws IOException {
+    void replace(long index, Supplier<InputStream> content, LongConsumer accepted) throws IOException {
         load = Load.State.none();
-        StoreReplacement.apply(content, index, keys);
+        StoreReplacement.apply(content, index, keys, accepted);
     }
 
     private Listing list(ByteBuffer query, Predicate<Value> wanted) {

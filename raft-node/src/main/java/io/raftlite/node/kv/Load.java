@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * the keys of the load replace the whole store in one step. Their versions are the indexes of these commands, because
  * the versions in the backup belong to another log.
  *
+ * <p>Nodes since release 1.3 send a {@link StoreReplacement} instead, but apply these commands from older members and logs.
+ *
  * <pre>
  *   4 bytes  FF 'L' 'O' 'A', which is no UTF-8 and thus no command that people can type
  *   u8       1 begin, 2 batch, 3 end, 4 end if the store is empty, 20 end beside leases

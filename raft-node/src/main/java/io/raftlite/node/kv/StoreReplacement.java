@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import java.util.function.LongConsumer;
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -14,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a backup that does not fit into the heap beside the store, as a {@link Load} would need. Each member collects it in a file,
- * and one command checks that file, drops the old keys, and reads the new ones. The content of the file:
+ * Restores a backup into a store. Each member collects it in a file, and one command checks that file, drops the old keys, and reads
+ * the new ones. So the heap need not hold both, as it must for a {@link Load}. The content of the file:
  *
  * <pre>
  *   u8        1 if the store must be empty, else 0
@@ -107,13 +108,14 @@ public final class StoreReplacement {
     /**
      * Replaces the keys without a lease; they get the version {@code index}.
      *
+     * @param accepted gets the memory that the new keys will take, before the old ones are dropped
      * @throws IOException if the content is refused; the keys are unchanged then
      */
-    public static void apply(Supplier<InputStream> content, long index, KeyValueMachine store) throws IOException {
-        store.replace(index, content);
+    public static void apply(Supplier<InputStream> content, long index, KeyValueMachine store, LongConsumer accepted) throws IOException {
+        store.replace(index, content, accepted);
     }
 
-    static void apply(Supplier<InputStream> content, long index, Keyspace keys) throws IOException {
+    static void apply(Supplier<InputStream> content, long index, Keyspace keys, LongConsumer accepted) throws IOException {
         DataInputStream in = new DataInputStream(content.get());
         if (in.readBoolean() && keys.size() > 0) {
             throw new NotEmptyException();
@@ -123,6 +125,7 @@ public final class StoreReplacement {
         if (bytes > Math.max(maxBytes, keys.bytes())) {
             throw new TooLargeException(bytes, maxBytes);
         }
+        accepted.accept(bytes);
         try {
             Items compared = items(content, index);
             Items read = items(content, index);

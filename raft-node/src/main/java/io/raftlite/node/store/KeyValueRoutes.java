@@ -23,12 +23,12 @@ final class KeyValueRoutes {
      * @param spoolDirectory holds the bodies that are too large for memory
      */
     static NodeApi of(RaftNode node, StoreMachine machine, Path spoolDirectory) {
-        StoreMonitor monitor = new StoreMonitor(node, machine);
+        StoreMonitor.start(node, machine);
         return new NodeApi(
-                node, spoolDirectory, machine.memoryBudgets(), () -> routes(node.served(), machine, monitor));
+                node, spoolDirectory, machine.memoryBudgets(), () -> routes(node.served(), machine));
     }
 
-    private static List<Route> routes(ServedNode node, StoreMachine machine, StoreMonitor monitor) {
+    private static List<Route> routes(ServedNode node, StoreMachine machine) {
         Gateway gateway = new Gateway(node, machine.memoryBudgets());
         StoreWrites writes = new StoreWrites(gateway, machine);
         Watches watches = new Watches(node, machine.history(), machine.budgets().watches());
@@ -36,7 +36,7 @@ final class KeyValueRoutes {
         return Stream.of(
                         List.of(new Route(Permission.READ, "GET", "/", KeyValueRoutes::index)),
                         new StoreHandlers(gateway, writes).routes(),
-                        new RestoreHandlers(gateway, machine, monitor.loads()).routes(),
+                        new RestoreHandlers(gateway, machine).routes(),
                         new WatchHandlers(gateway, machine.history(), watches).routes(),
                         new TransactionHandlers(writes).routes(),
                         new LeaseHandlers(gateway, writes, machine.budgets()).routes(),

@@ -19,11 +19,9 @@ import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
-import io.raftlite.replica.Origin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,13 +43,11 @@ final class RestoreHandlers {
     private final ServedNode node;
     private final MembershipView members;
     private final StoreMachine machine;
-    private final AbandonedLoadCleaner loads;
 
-    RestoreHandlers(Gateway gateway, StoreMachine machine, AbandonedLoadCleaner loads) {
+    RestoreHandlers(Gateway gateway, StoreMachine machine) {
         this.machine = machine;
         this.node = gateway.node();
         this.members = gateway.members();
-        this.loads = loads;
     }
 
     List<Route> routes() {
@@ -95,12 +91,7 @@ final class RestoreHandlers {
                         "the store of this cluster is not empty, and " + whose + "; nothing was done", members);
             }
             logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.origin());
-            loads.begin();
-            try {
-                return load(file, force, whose);
-            } finally {
-                loads.end();
-            }
+            return replace(file, force, whose);
         } catch (StoreReplacement.TooLargeException tooLarge) {
             return Problem.MEMORY_FULL.response(String.valueOf(tooLarge.getMessage()), members);
         } catch (IOException failure) {
@@ -108,6 +99,9 @@ final class RestoreHandlers {
             return problem.response(String.valueOf(failure.getMessage()), members);
         } catch (CompletionException | RaftException failure) {
             RaftException reason = Calls.reason(failure);
+            if (Problem.of(reason) == Problem.CONFLICT) {
+                return Problem.CONFLICT.withHint("repeat the restore", String.valueOf(reason.getMessage()), members);
+            }
             return Problem.of(reason).response("the restore failed: " + reason.getMessage(), members);
         }
     }
@@ -117,22 +111,16 @@ final class RestoreHandlers {
         return Listing.decode(first.result()).items().isEmpty();
     }
 
-    private ApiResponse load(Path file, boolean force, String whose) throws IOException {
-        StoreRestore load =
-                StoreRestore.of(file, !force, machine, command -> node.calls().submit(command, new Origin.Anonymous()));
-        if (load.outcome() == Reply.Outcome.NOT_EQUAL) {
+    private ApiResponse replace(Path file, boolean force, String whose) throws IOException {
+        try {
+            StoreRestore restored = StoreRestore.of(file, !force, machine);
+            return new JsonBuilder()
+                    .put("keys", restored.keys())
+                    .put("index", restored.index())
+                    .response();
+        } catch (StoreReplacement.NotEmptyException written) {
             return Problem.NOT_EMPTY.response(
                     "another client has written to the store meanwhile, so nothing was restored; " + whose, members);
         }
-        if (load.outcome() != Reply.Outcome.OK) {
-            return Problem.CONFLICT.withHint(
-                    "repeat the restore",
-                    "another restore has started meanwhile, or a new leader has ended this one; it has changed nothing",
-                    members);
-        }
-        return new JsonBuilder()
-                .put("keys", load.keys())
-                .put("index", load.index())
-                .response();
     }
 }

@@ -9,7 +9,6 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.Snapshot;
@@ -49,7 +48,7 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     private final AtomicReference<@Nullable ToLongFunction<String>> sizes = new AtomicReference<>();
     private volatile IntSupplier watchers = () -> 0;
     private volatile @Nullable NodeBackups backups;
-    /** The index of the last call of {@link #replace}. */
+    /** The index of the last call of {@link #replace} that needed the memory of the old keys. */
     private volatile long replacedIndex;
 
     StoreMachine(
@@ -180,9 +179,12 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
 
     @Override
     public void replace(long index, Supplier<InputStream> content) throws IOException {
-        replacedIndex = index;
         try {
-            StoreReplacement.apply(content, index, machine);
+            StoreReplacement.apply(content, index, machine, newBytes -> {
+                if (capacity.heldBytes() + newBytes > capacity.ownLimitBytes()) {
+                    replacedIndex = index;
+                }
+            });
             history.applied(index);
         } finally {
             measure();
@@ -202,14 +204,7 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     /** Restores a backup. Its keys get new versions from this log, and leased keys stay. */
     @Override
     public long restore(Path file) throws IOException {
-        StoreRestore load = StoreRestore.of(file, false, this, backups());
-        if (load.outcome() != Reply.Outcome.OK) {
-            throw new RaftException.Rejected(
-                    RaftException.Rejected.Reason.CONFLICT,
-                    "another restore has started meanwhile, or a new leader has ended this one; it has changed"
-                            + " nothing");
-        }
-        return load.index();
+        return StoreRestore.of(file, false, this).index();
     }
 
     @Override

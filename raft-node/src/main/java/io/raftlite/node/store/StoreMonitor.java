@@ -36,13 +36,21 @@ final class StoreMonitor {
     private long askedIndex;
     private long askedRound = Long.MIN_VALUE;
 
-    StoreMonitor(RaftNode node, StoreMachine machine) {
+    private StoreMonitor(RaftNode node, StoreMachine machine) {
         this.node = node;
         this.loads = new AbandonedLoadCleaner(node);
         this.capacity = machine.capacity();
         this.others = new PeerStoreLimits(node.served().peers());
         this.pause = node.config().hasTokens() ? SHORT_PAUSE : FOLLOWER_PAUSE;
         this.expiry = machine.expiry();
+    }
+
+    /** Monitors a store until its node stops. */
+    static void start(RaftNode node, StoreMachine machine) {
+        new StoreMonitor(node, machine).schedule();
+    }
+
+    private void schedule() {
         SerialTask task = node.served().everySecond("the check of the store", this::isDue, this::check);
         // A task of its own, because the check above may block.
         node.served()
@@ -52,10 +60,6 @@ final class StoreMonitor {
             startExpiry();
             task.wake();
         });
-    }
-
-    AbandonedLoadCleaner loads() {
-        return loads;
     }
 
     private void startExpiry() {

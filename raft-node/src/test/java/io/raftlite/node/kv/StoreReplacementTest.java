@@ -42,7 +42,7 @@ class StoreReplacementTest {
 
     private void replace(boolean onlyIfEmpty, long maxBytes, byte[] backup) throws IOException {
         StoreReplacement.apply(
-                () -> StoreReplacement.content(onlyIfEmpty, maxBytes, new ByteArrayInputStream(backup)), 5, keys);
+                () -> StoreReplacement.content(onlyIfEmpty, maxBytes, new ByteArrayInputStream(backup)), 5, keys, bytes -> {});
     }
 
     @Test

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Load;
-import io.raftlite.node.kv.Query;
-import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,43 +50,11 @@ class AbandonedLoadCleanerTest {
     }
 
     @Test
-    void what_a_failed_restore_has_brought_goes_with_it() throws Exception {
-        AbandonedLoadCleaner loads = new AbandonedLoadCleaner(cluster.node());
-        loads.begin();
-        bringSome();
-        loads.abandon();
-        assertThat(snapshotBytes()).isGreaterThan(100_000);
-
-        loads.end();
-
-        assertThat(snapshotBytes()).isLessThan(10_000);
-    }
-
-    @Test
     void a_new_leader_ends_the_load_of_one_before_it() throws Exception {
-        new AbandonedLoadCleaner(cluster.node()).begin();
         bringSome();
 
         new AbandonedLoadCleaner(cluster.node()).abandon();
 
         assertThat(snapshotBytes()).isLessThan(10_000);
-    }
-
-    @Test
-    void a_restore_that_begins_during_a_check_is_left_alone() throws Exception {
-        AtomicReference<AbandonedLoadCleaner> loads = new AtomicReference<>();
-        loads.set(new AbandonedLoadCleaner(cluster.node(), () -> {
-            loads.get().begin();
-            try {
-                bringSome();
-            } catch (Exception failure) {
-                throw new IllegalStateException(failure);
-            }
-            return cluster.node().read(Query.load(), Consistency.LINEARIZABLE, 0);
-        }));
-
-        loads.get().abandon();
-
-        assertThat(snapshotBytes()).isGreaterThan(100_000);
     }
 }

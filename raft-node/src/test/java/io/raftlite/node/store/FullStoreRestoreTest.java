@@ -1,5 +1,6 @@
 package io.raftlite.node.store;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,6 +72,18 @@ class FullStoreRestoreTest {
                         .snapshot()
                         .index())
                 .isGreaterThanOrEqualTo(index);
+    }
+
+    @Test
+    void a_snapshot_of_the_old_keys_is_completed_if_both_fit() throws IOException {
+        submit("DEL new");
+        Path small = backup.resolveSibling("small");
+        node.backup(small);
+        Snapshot old = node.read(machine::snapshot).join();
+
+        node.restore(small);
+
+        assertThatCode(() -> old.writeTo(OutputStream.nullOutputStream())).doesNotThrowAnyException();
     }
 
     @Test
