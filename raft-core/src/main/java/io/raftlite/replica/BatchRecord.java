@@ -16,7 +16,7 @@ import java.util.List;
  *   each command: u64 index, u32 CRC32C of the command, u32 length of the result, the result
  * </pre>
  */
-record BatchRecord(boolean isReceived, long owner, long previous, List<Result> results) {
+record BatchRecord(boolean isAheadOfLog, long owner, long previous, List<Result> results) {
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Result(long index, int checksum, byte[] bytes) {
         int sizeBytes() {
@@ -33,7 +33,7 @@ record BatchRecord(boolean isReceived, long owner, long previous, List<Result> r
             sizeBytes += result.sizeBytes();
         }
         ByteBuffer out = ByteBuffer.allocate(sizeBytes);
-        out.put(FORMAT).put((byte) (isReceived ? 1 : 0)).putLong(owner).putLong(previous);
+        out.put(FORMAT).put((byte) (isAheadOfLog ? 1 : 0)).putLong(owner).putLong(previous);
         for (Result result : results) {
             out.putLong(result.index)
                     .putInt(result.checksum)

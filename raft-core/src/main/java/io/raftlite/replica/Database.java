@@ -54,10 +54,10 @@ final class Database {
         owner = incarnation;
         openIn(store.current());
         StoredRecords stored = StoredRecords.read(machine, after);
-        keys = stored.keys();
+        keys = new ArrayDeque<>(stored.keys());
         index = stored.index();
-        resultsAfter = stored.previous();
-        if (stored.all().isEmpty()) {
+        resultsAfter = stored.resultsAfter();
+        if (stored.isEmpty()) {
             // An empty first record stores the owner, so that from now on a copy of this database differs from a new
             // one.
             commit(0, List.of(), -1, false);
@@ -122,12 +122,12 @@ final class Database {
                 DataInputStream in = new DataInputStream(received.stream().get());
                 long at = in.readLong();
                 BatchRecord record = BatchRecord.decode(at, in.readNBytes(in.readInt()), snapshot);
-                stored = new StoredRecords(new ArrayDeque<>(), at, Optional.of(record));
+                stored = StoredRecords.of(at, record);
                 machine.restore(at, in);
             } else {
                 stored = StoredRecords.read(machine, snapshot);
             }
-            if (stored.all().isEmpty() || stored.index() < snapshot || stored.previous() > snapshot) {
+            if (stored.isEmpty() || stored.index() < snapshot || stored.resultsAfter() > snapshot) {
                 throw new IllegalStateException("the leader's copy of the database is at index " + stored.index()
                         + ", and does not fit its snapshot of " + snapshot
                         + ": copyTo must copy the latest commit with all records, into files that open finds");

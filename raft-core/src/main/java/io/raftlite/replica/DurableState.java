@@ -90,16 +90,16 @@ public final class DurableState implements StateMachine {
         snapshotIndex = baseIndex;
         run(() -> {
             StoredRecords stored = database.open(incarnation, baseIndex);
-            if (stored.all().filter(record -> record.owner() != incarnation).isPresent()) {
+            if (!stored.isEmpty() && stored.owner() != incarnation) {
                 throw mismatch("belongs to another member or another cluster", REBUILD);
             }
-            if (stored.index() > lastIndex && !stored.all().orElseThrow().isReceived()) {
+            if (stored.index() > lastIndex && !stored.isAheadOfLog()) {
                 throw mismatch(
                         "is at index " + stored.index() + ", ahead of the log, which ends at " + lastIndex,
                         "the log is an old copy, so this member may have forgotten votes and entries; " + REPLACE);
             }
-            if (baseIndex == 0 && stored.previous() > 0) {
-                throw mismatch("lacks the records up to index " + stored.previous(), REBUILD);
+            if (baseIndex == 0 && stored.resultsAfter() > 0) {
+                throw mismatch("lacks the records up to index " + stored.resultsAfter(), REBUILD);
             }
             expect(stored.results());
             storedBytes += (long) RECORD_BYTES * stored.keys().size();
