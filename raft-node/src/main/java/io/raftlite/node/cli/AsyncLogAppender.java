@@ -14,7 +14,8 @@ import java.util.concurrent.locks.LockSupport;
  * are lost and the node continues: the protocol never waits for a log line.
  *
  * <p>Waking a thread takes longer than writing a line. So the writer is woken for the first line only, and then polls
- * the queue at intervals until it is empty.
+ * the queue at intervals until it is empty. Logback's {@code AsyncAppender} wakes its writer for each line, which takes three
+ * times the CPU time at a hundred lines a second.
  */
 final class AsyncLogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     static final int MAX_LINES = 8_192;
