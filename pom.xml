@@ -599,6 +599,8 @@
                         <configuration>
                             <doclint>all,-missing</doclint>
                             <quiet>true</quiet>
+                            <!-- The modules have no site, to which their Javadoc could link. -->
+                            <detectOfflineLinks>false</detectOfflineLinks>
                         </configuration>
                         <executions>
                             <execution>

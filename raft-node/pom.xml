@@ -161,4 +161,46 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <profile>
+            <id>users</id>
+            <activation>
+                <property>
+                    <name>maven.test.skip</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <!-- Only the types of api.txt. Other types are public so that the packages can use each other. -->
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <configuration>
+                            <sourceFileIncludes>
+                                <include>io/raftlite/node/*.java</include>
+                                <include>io/raftlite/node/kv/Command.java</include>
+                                <include>io/raftlite/node/kv/KeyValueMachine.java</include>
+                                <include>io/raftlite/node/kv/Listing.java</include>
+                                <include>io/raftlite/node/kv/Load.java</include>
+                                <include>io/raftlite/node/kv/Query.java</include>
+                                <include>io/raftlite/node/kv/Reply.java</include>
+                                <include>io/raftlite/node/kv/Utf8.java</include>
+                                <include>io/raftlite/node/storage/Birth.java</include>
+                                <include>io/raftlite/node/storage/ClusterId.java</include>
+                                <include>io/raftlite/node/storage/DataDirectory.java</include>
+                                <include>io/raftlite/node/storage/DiskBench.java</include>
+                                <include>io/raftlite/node/storage/OfflineData.java</include>
+                                <include>io/raftlite/node/storage/RecoveryPlan.java</include>
+                                <include>io/raftlite/node/storage/SnapshotFiles.java</include>
+                                <include>io/raftlite/node/storage/StorageException.java</include>
+                                <include>io/raftlite/node/storage/WriteAheadLog.java</include>
+                                <include>io/raftlite/node/store/KeyValueNode.java</include>
+                            </sourceFileIncludes>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

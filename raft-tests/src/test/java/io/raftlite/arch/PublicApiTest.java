@@ -1,5 +1,6 @@
 package io.raftlite.arch;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Raft;
@@ -37,6 +38,7 @@ class PublicApiTest {
             "io.raftlite.sim",
             "io.raftlite.testing");
     private static final Pattern TYPE = Pattern.compile(": [a-z ]*(class|interface|enum|record)\\b");
+    private static final Pattern SOURCES = Pattern.compile("<include>(io/raftlite/.*\\.java)</include>");
     private static final String SITUATION = "io.raftlite.sim.Situation";
 
     static Stream<Arguments> modules() {
@@ -84,6 +86,29 @@ class PublicApiTest {
             System.out.println("new to programs, and promised from now on; commit " + file + ":");
             more.forEach(System.out::println);
         }
+    }
+
+    /** The other modules export only their API, or have no other public types. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft-transport-http", "raft-node"})
+    void the_javadoc_shows_the_promised_types_and_no_others(String module) throws Exception {
+        Path directory = Path.of("..", module);
+        Set<String> promised = types(Set.copyOf(Files.readAllLines(directory.resolve("api.txt"))), "").stream()
+                .map(PublicApiTest::sourceOf)
+                .collect(Collectors.toSet());
+
+        Stream<String> shown = SOURCES.matcher(Files.readString(directory.resolve("pom.xml")))
+                .results()
+                .map(include -> include.group(1));
+
+        assertThat(shown).as("sourceFileIncludes in %s/pom.xml", module).hasSameElementsAs(promised);
+    }
+
+    /** Returns the pattern for the file of a type, or for all files of its package if the whole package is promised. */
+    private static String sourceOf(String type) {
+        String inPackage = type.substring(0, type.lastIndexOf('.'));
+        String name = PACKAGES.contains(inPackage) ? inPackage + ".*" : type.replaceAll("\\$.*", "");
+        return name.replace('.', '/') + ".java";
     }
 
     /**
