@@ -32,6 +32,10 @@ final class Recovery {
         return copy;
     }
 
+    void hash(StateHash hash) {
+        hash.add(skippedEntries);
+    }
+
     /** See {@link Raft#recovered}. */
     void begin(long entries) {
         skippedEntries = Math.max(entries, Jump.MIN_ENTRIES);

@@ -148,7 +148,11 @@ final class Server {
                 .add(founding.isSuccessor())
                 .add(loads.size());
         loads.forEach(load -> hash.add(load.id()).add(load.from()));
-        hash.add(results.size());
+        hash.add(results.size()).add(unusedUpTo).add(jump != null);
+        if (jump != null) {
+            hash.add(jump.announcement().index()).add(jump.index());
+        }
+        recovery.hash(hash);
         configurations.hash(hash);
         voting.hash(hash, now);
         snapshots.hash(hash);

@@ -52,7 +52,9 @@ final class SnapshotTracker {
     void hash(StateHash hash) {
         hash.add(latest.index()).add(pins.size()).add(isFetchNew).add(failed.isPresent());
         fetching.ifPresent(fetch -> hash.add(fetch.from()).add(fetch.session()));
-        hash.add(writing.map(SnapshotMeta::index).orElse(0L)).add(writingSequence);
+        hash.add(writing.map(SnapshotMeta::index).orElse(0L))
+                .add(writingSequence)
+                .add(isWritingReceived());
         hash.add(installable.map(SnapshotMeta::index).orElse(0L)).add(compactTo);
     }
 

@@ -259,7 +259,8 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
      * Makes the log continue above the indexes of a backup from another log, and at {@code timeMillis} or later. Call it after all
      * checks, and before the first command of the restore. Blocks.
      */
-    private void continueAbove(BackupHeader backup, long timeMillis, Map<NodeId, PeerReport> others) throws IOException {
+    private void continueAbove(BackupHeader backup, long timeMillis, Map<NodeId, PeerReport> others)
+            throws IOException {
         Status status = node.status();
         if (backup.logId() != 0 && backup.logId() == status.logId()) {
             return;

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import java.util.function.LongConsumer;
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import java.util.function.LongConsumer;
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -11,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -111,11 +111,13 @@ public final class StoreReplacement {
      * @param accepted gets the memory that the new keys will take, before the old ones are dropped
      * @throws IOException if the content is refused; the keys are unchanged then
      */
-    public static void apply(Supplier<InputStream> content, long index, KeyValueMachine store, LongConsumer accepted) throws IOException {
+    public static void apply(Supplier<InputStream> content, long index, KeyValueMachine store, LongConsumer accepted)
+            throws IOException {
         store.replace(index, content, accepted);
     }
 
-    static void apply(Supplier<InputStream> content, long index, Keyspace keys, LongConsumer accepted) throws IOException {
+    static void apply(Supplier<InputStream> content, long index, Keyspace keys, LongConsumer accepted)
+            throws IOException {
         DataInputStream in = new DataInputStream(content.get());
         if (in.readBoolean() && keys.size() > 0) {
             throw new NotEmptyException();

@@ -24,8 +24,7 @@ final class KeyValueRoutes {
      */
     static NodeApi of(RaftNode node, StoreMachine machine, Path spoolDirectory) {
         StoreMonitor.start(node, machine);
-        return new NodeApi(
-                node, spoolDirectory, machine.memoryBudgets(), () -> routes(node.served(), machine));
+        return new NodeApi(node, spoolDirectory, machine.memoryBudgets(), () -> routes(node.served(), machine));
     }
 
     private static List<Route> routes(ServedNode node, StoreMachine machine) {

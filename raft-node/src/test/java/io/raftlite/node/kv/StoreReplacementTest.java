@@ -42,7 +42,10 @@ class StoreReplacementTest {
 
     private void replace(boolean onlyIfEmpty, long maxBytes, byte[] backup) throws IOException {
         StoreReplacement.apply(
-                () -> StoreReplacement.content(onlyIfEmpty, maxBytes, new ByteArrayInputStream(backup)), 5, keys, bytes -> {});
+                () -> StoreReplacement.content(onlyIfEmpty, maxBytes, new ByteArrayInputStream(backup)),
+                5,
+                keys,
+                bytes -> {});
     }
 
     @Test
