@@ -177,6 +177,8 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
                         <configuration>
+                            <!-- As an automatic module, a part of the sources would not see all of the JDK. -->
+                            <legacyMode>true</legacyMode>
                             <sourceFileIncludes>
                                 <include>io/raftlite/node/*.java</include>
                                 <include>io/raftlite/node/kv/Command.java</include>

@@ -14,6 +14,10 @@
     <name>Raft Lite Common</name>
     <description>What clients and nodes of Raft Lite share. Internal: programs must not use it.</description>
 
+    <properties>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>com.google.code.gson</groupId>
