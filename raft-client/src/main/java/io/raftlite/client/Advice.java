@@ -13,6 +13,7 @@ record Advice(String forProgram, String forShell) {
     static final Advice SEE_STATUS = of("see which nodes are up: ", STATUS);
     static final Advice GIVE_ENDPOINTS = of("give the addresses of nodes: ", ENDPOINTS);
 
+    static final Advice TOKEN = of("give a token that the nodes know: ", new Advice("RaftClient.Builder.tokenFile()", "--token-file FILE"));
     static final Advice TRUST = of(
             "give the CA certificate of the nodes: ", new Advice("RaftClient.Builder.authorities()", "--tls-ca FILE"));
 

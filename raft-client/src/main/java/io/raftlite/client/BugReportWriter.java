@@ -9,6 +9,7 @@ import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
 import io.raftlite.common.Timer;
+import io.raftlite.protocol.GroupsResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -97,7 +98,7 @@ final class BugReportWriter {
     private NodePages fetchPages(GroupHost node) {
         Map<String, CompletableFuture<Page>> pages = new TreeMap<>();
         pages.put(DIAGNOSIS, begin(node.anyGroup(), "/api/v1/diagnosis"));
-        pages.put("groups.json", begin(node.port(), GroupRequests.OF_NODE));
+        pages.put("groups.json", begin(node.port(), GroupsResponse.PATH));
         pages.put("metrics.txt", begin(node.port(), "/metrics"));
         // One group at a time, because a node may have thousands, and each request takes a thread and a connection.
         Deadline deadline = Deadline.in(cluster.timeout());

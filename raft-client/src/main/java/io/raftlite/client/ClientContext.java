@@ -64,10 +64,6 @@ record ClientContext(
         }
     }
 
-    ClusterStatus status() {
-        return await(new StatusCollector(this).fetch());
-    }
-
     /** Waits for a result, and throws the {@link RaftClientException} if there is none. */
     static <T> T await(CompletableFuture<T> future) {
         try {

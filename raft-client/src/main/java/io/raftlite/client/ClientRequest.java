@@ -34,6 +34,9 @@ record ClientRequest(
     /** The path of compare-and-set with arbitrary values. */
     static final String COMPARE_AND_SET = "/api/v1/compare-and-set";
 
+    /** The path that creates a group from a backup. */
+    static final String RESTORE_GROUP = "/api/v1/restore/";
+
     /** The path of lock queues; the first waiter holds the lock. */
     static final String LOCKS = "/api/v1/locks/";
 
@@ -186,9 +189,8 @@ record ClientRequest(
         return new ClientRequest(MACHINE_SUBMIT, Optional.of(new RequestContent(RequestContent.BYTES, copy)), true);
     }
 
-    /** Creates a query for any state machine. */
-    static ClientRequest query(ByteBuffer query, ReadOptions options) {
-        String parameters = Objects.requireNonNull(options, "options").parameters();
+    /** Creates a query for any state machine; {@code parameters} has its options. */
+    static ClientRequest query(ByteBuffer query, String parameters) {
         return new ClientRequest(MACHINE_READ + parameters, Optional.of(RequestContent.frame(query)), false);
     }
 

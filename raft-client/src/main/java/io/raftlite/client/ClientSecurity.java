@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** The certificates that a client trusts, and its own credentials: a certificate, a token or both. */
 final class ClientSecurity {
-    private static final Logger logger = LoggerFactory.getLogger(RaftClient.class);
+    private static final Logger logger = LoggerFactory.getLogger(ClientSecurity.class);
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 

@@ -48,7 +48,7 @@ public final class ClusterAdmin {
     private static final long POLL_MILLIS = 100;
 
     private final ClientContext cluster;
-    private final Function<String, RaftClient> groups;
+    private final Function<String, CompletableFuture<StatusCollector.Survey>> groups;
     private final MemberChanges changes;
 
     /**
@@ -108,7 +108,8 @@ public final class ClusterAdmin {
         }
     }
 
-    ClusterAdmin(MemberChanges changes, Function<String, RaftClient> groups) {
+    /** @param groups asks the members of a group for their status */
+    ClusterAdmin(MemberChanges changes, Function<String, CompletableFuture<StatusCollector.Survey>> groups) {
         this.cluster = changes.cluster();
         this.changes = changes;
         this.groups = groups;
@@ -180,7 +181,7 @@ public final class ClusterAdmin {
 
     /** Returns the status of every node. Nodes that do not respond are included, so this never fails. */
     public ClusterStatus status() {
-        return cluster.status();
+        return StatusCollector.status(cluster);
     }
 
     /**
@@ -213,10 +214,6 @@ public final class ClusterAdmin {
         return StreamingCall.status(cluster, node).join().disk().stream()
                 .mapToLong(disk -> disk.logBytes() + disk.snapshotBytes())
                 .findAny();
-    }
-
-    CompletableFuture<StatusCollector.Survey> survey() {
-        return new StatusCollector(cluster).survey();
     }
 
     /** Returns the name and the id of the cluster. */

@@ -80,7 +80,7 @@ public final class ClusterLog {
 
     /** A node has one log for all its groups. */
     private List<Source> sources() {
-        ClusterStatus status = cluster.status();
+        ClusterStatus status = StatusCollector.status(cluster);
         return status.needsGroup()
                 ? GroupHost.all(cluster).stream()
                         .filter(GroupHost::isReachable)

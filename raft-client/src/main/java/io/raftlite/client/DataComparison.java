@@ -21,7 +21,7 @@ final class DataComparison {
     static DataCheck of(ClientContext cluster) {
         long ahead = 0;
         for (int attempt = 1; ; attempt++) {
-            List<NodeStatus> nodes = cluster.status().unremoved();
+            List<NodeStatus> nodes = StatusCollector.status(cluster).unremoved();
             if (nodes.stream().allMatch(node -> UnreachableReason.of(node) == UnreachableReason.NOT_OPENED)) {
                 cluster.findGroup();
             }

@@ -26,7 +26,6 @@ import java.util.function.Supplier;
  */
 record GroupChanges(ClientContext cluster) {
 
-    static final String RESTORE = "/api/v1/restore/";
 
     private static final long POLL_NANOS = 200_000_000;
 
@@ -61,7 +60,7 @@ record GroupChanges(ClientContext cluster) {
     boolean createFromBackup(
             BackupClient transfer, String name, String kind, Collection<String> nodes, Path file, Duration wait)
             throws IOException {
-        String target = RESTORE + Endpoint.requireGroup(name) + "?kind="
+        String target = ClientRequest.RESTORE_GROUP + Endpoint.requireGroup(name) + "?kind="
                 + URLEncoder.encode(kind, StandardCharsets.UTF_8)
                 + (nodes.isEmpty() ? "" : "&on=" + URLEncoder.encode(String.join(",", nodes), StandardCharsets.UTF_8));
         try {

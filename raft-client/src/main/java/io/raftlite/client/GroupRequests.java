@@ -32,7 +32,6 @@ import java.util.stream.Stream;
 
 /** Lists groups, for {@link ClusterAdmin}. */
 record GroupRequests(ClientContext cluster) {
-    static final String OF_NODE = GroupsResponse.PATH;
 
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
 
@@ -100,7 +99,7 @@ record GroupRequests(ClientContext cluster) {
     private CompletableFuture<Boolean> hasGroups(URI node) {
         Duration timeout = Durations.min(cluster.timeout(), MAX_TIMEOUT);
         return cluster.caller()
-                .get(node, OF_NODE, timeout)
+                .get(node, GroupsResponse.PATH, timeout)
                 .thenCompose(list -> list.code().equals("forbidden")
                         ? cluster.caller()
                                 .get(node, StatusResponse.PATH, timeout)
@@ -116,7 +115,7 @@ record GroupRequests(ClientContext cluster) {
             responses.put(
                     node,
                     cluster.caller()
-                            .get(node, OF_NODE, Durations.min(cluster.timeout(), MAX_TIMEOUT))
+                            .get(node, GroupsResponse.PATH, Durations.min(cluster.timeout(), MAX_TIMEOUT))
                             .handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
@@ -130,7 +129,7 @@ record GroupRequests(ClientContext cluster) {
     private boolean listAtAny(Map<URI, GroupsResponse> lists) {
         try {
             NodeResponse list = ClientContext.await(
-                    cluster.calls().begin(() -> cluster.leader().send(ClientRequest.get(OF_NODE)), same -> same));
+                    cluster.calls().begin(() -> cluster.leader().send(ClientRequest.get(GroupsResponse.PATH)), same -> same));
             lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {

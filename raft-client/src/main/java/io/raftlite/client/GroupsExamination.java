@@ -63,24 +63,17 @@ final class GroupsExamination {
 
     /**
      * @param ofPorts the examination without a group, which the nodes have refused
-     * @param clients creates the client of a group
+     * @param survey asks the members of a group
      */
-    static Examination of(Examination ofPorts, Groups groups, Function<String, RaftClient> clients) {
+    static Examination of(Examination ofPorts, Groups groups, Function<String, CompletableFuture<Survey>> survey) {
         Map<Group, Survey> surveys = new LinkedHashMap<>();
         List<Group> all = groups.all();
         for (int first = 0; first < all.size(); first += AT_A_TIME) {
             Map<Group, CompletableFuture<Survey>> asked = new LinkedHashMap<>();
-            List<RaftClient> open = new ArrayList<>();
-            try {
-                for (Group group : all.subList(first, Math.min(first + AT_A_TIME, all.size()))) {
-                    RaftClient client = clients.apply(group.name());
-                    open.add(client);
-                    asked.put(group, client.admin().survey());
-                }
-                asked.forEach((group, survey) -> surveys.put(group, ClientContext.await(survey)));
-            } finally {
-                open.forEach(RaftClient::close);
+            for (Group group : all.subList(first, Math.min(first + AT_A_TIME, all.size()))) {
+                asked.put(group, survey.apply(group.name()));
             }
+            asked.forEach((group, result) -> surveys.put(group, ClientContext.await(result)));
         }
         GroupsExamination examination = new GroupsExamination(groups, surveys);
         return new Examination(

@@ -5,6 +5,7 @@ import io.raftlite.common.ShortCacheDns;
 import io.raftlite.common.Timer;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
 import java.net.ProtocolException;
@@ -461,7 +462,7 @@ final class HttpCaller implements AutoCloseable {
             return NodeResponse.done(node, result(response, body));
         }
         if (response.code() == NodeResponse.OK
-                && response.request().url().encodedPath().endsWith(GroupRequests.OF_NODE)) {
+                && response.request().url().encodedPath().endsWith(GroupsResponse.PATH)) {
             return NodeResponse.ofGroups(node, new String(body, StandardCharsets.UTF_8));
         }
         NodeResponse result =

@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderRequest implements Attempt.Reply {
     private static final Logger logger = LoggerFactory.getLogger(LeaderRequest.class);
+    /** The code for a command whose result the cluster no longer keeps. */
+    static final String SEEN = "already-seen";
+
     private static final int FIRST_PAUSE_MILLIS = 50;
     private static final int LAST_PAUSE_MILLIS = 500;
     private static final int MAX_HOPS = 3;
@@ -380,7 +383,7 @@ final class LeaderRequest implements Attempt.Reply {
         String detail = problem.detail();
         return switch (code) {
             case "not-found", "compare-failed", "not-a-number" -> Optional.of(new No(detail, code, problem.hint()));
-            case SessionWriter.SEEN ->
+            case SEEN ->
                 Optional.of(unknown("the cluster no longer keeps its result", code, problem.hint()));
             case "restored" -> Optional.of(unknown(detail, code, problem.hint()));
             case KnownIncarnation.REPLACED ->

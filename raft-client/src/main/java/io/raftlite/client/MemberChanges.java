@@ -45,7 +45,7 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
                 .flatMap(LeaderInfo::url)
                 .flatMap(Endpoint::member);
         // A removed node knows no leader, and has an old member list.
-        Optional<URI> leader = known.or(() -> cluster.status().leader().map(NodeStatus::url));
+        Optional<URI> leader = known.or(() -> StatusCollector.status(cluster).leader().map(NodeStatus::url));
         if (leader.isEmpty()
                 || (known.isPresent() && cluster.endpoints().leader().equals(leader))) {
             return Members.of(json);

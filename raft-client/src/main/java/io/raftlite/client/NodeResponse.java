@@ -166,7 +166,7 @@ record NodeResponse(
         return Optional.of(new Problem(
                 Json.string(json, "code"),
                 isUnauthorized() ? detail.replaceFirst(";.*", "") : detail,
-                isUnauthorized() ? UnreachableReason.UNAUTHORIZED.advice() : Advice.of(Json.string(json, "hint")),
+                isUnauthorized() ? Advice.TOKEN : Advice.of(Json.string(json, "hint")),
                 Json.string(json, "outcome"),
                 Json.isTrue(json, "retryable"),
                 Endpoint.member(Json.string(Json.object(json, "leader"), "url"))));

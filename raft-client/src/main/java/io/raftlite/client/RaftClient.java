@@ -180,7 +180,8 @@ public final class RaftClient implements AutoCloseable {
     }
 
     ClientRequest query(ByteBuffer query, ReadOptions options) {
-        return ofThisLog(ClientRequest.query(query, options), options);
+        String parameters = Objects.requireNonNull(options, "options").parameters();
+        return ofThisLog(ClientRequest.query(query, parameters), options);
     }
 
     /** Binds a read with a minimum index to the incarnation, because another cluster may never reach that index. */
@@ -369,7 +370,12 @@ public final class RaftClient implements AutoCloseable {
 
     /** Returns the interface to manage the cluster: its members, its leader and its backups. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(new MemberChanges(cluster, false, OptionalLong.empty(), progress -> {}), this::group);
+        return new ClusterAdmin(new MemberChanges(cluster, false, OptionalLong.empty(), progress -> {}), this::survey);
+    }
+
+    private CompletableFuture<StatusCollector.Survey> survey(String name) {
+        RaftClient group = group(name);
+        return new StatusCollector(group.cluster).survey().whenComplete((survey, failure) -> group.close());
     }
 
     /** Returns how many sessions of this client have expired. */

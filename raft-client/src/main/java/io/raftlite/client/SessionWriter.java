@@ -30,13 +30,12 @@ import org.slf4j.LoggerFactory;
 final class SessionWriter extends BoundedSendQueue {
     static final int MAX_WAITING = 4_096;
 
-    static final String SEEN = "already-seen";
 
     /**
      * The codes that mean that a session is over. A command that still waits for its response cannot be seen already,
      * unless another client uses the session.
      */
-    private static final Set<String> EXPIRY_CODES = Set.of("session-expired", SEEN, KnownIncarnation.REPLACED);
+    private static final Set<String> EXPIRY_CODES = Set.of("session-expired", LeaderRequest.SEEN, KnownIncarnation.REPLACED);
 
     /** The distance between two possible first numbers. */
     static final long FIRST_STEP = 1L << 20;

@@ -37,6 +37,11 @@ final class StatusCollector {
         this.cluster = cluster;
     }
 
+    /** Asks all nodes, and waits for their status. */
+    static ClusterStatus status(ClientContext cluster) {
+        return ClientContext.await(new StatusCollector(cluster).fetch());
+    }
+
     /** Asks the endpoints, then the members that they name and that have not responded. Learns members and leader from that. */
     CompletableFuture<ClusterStatus> fetch() {
         return cluster.calls()

@@ -88,7 +88,7 @@ final class StreamingCall {
     NodeResponse upload(String path, Path file, long sizeBytes) throws HttpFailure {
         uploadBytes = sizeBytes;
         // A group that is being created has no status yet. Every group shows the transfers of its process.
-        polled = path.startsWith(GroupChanges.RESTORE) ? Endpoint.group(node, "_catalog") : node;
+        polled = path.startsWith(ClientRequest.RESTORE_GROUP) ? Endpoint.group(node, "_catalog") : node;
         Duration timeout =
                 cluster.timeout().compareTo(MIN_RESTORE_TIMEOUT) < 0 ? MIN_RESTORE_TIMEOUT : cluster.timeout();
         Call call = cluster.caller().prepareTransfer(node, path, body(file), poll(timeout));

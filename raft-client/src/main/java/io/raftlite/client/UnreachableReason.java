@@ -12,9 +12,7 @@ import java.util.Arrays;
 enum UnreachableReason {
     UNAUTHORIZED(
             "needs a token: ",
-            Advice.of(
-                    "give a token that the nodes know: ",
-                    new Advice("RaftClient.Builder.tokenFile()", "--token-file FILE"))),
+            Advice.TOKEN),
     FORBIDDEN("denies access: ", Advice.of("use another token, or have its line changed in the file of tokens")),
     UNGROUPED(
             "it has no groups",

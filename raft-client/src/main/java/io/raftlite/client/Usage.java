@@ -84,7 +84,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
 
     static Usage fetch(ClientContext cluster) {
         List<Node> nodes = new ArrayList<>();
-        ClusterStatus status = cluster.status();
+        ClusterStatus status = StatusCollector.status(cluster);
         for (NodeStatus node : status.reachable()) {
             cluster.callIfSupported(node.url(), ClientRequest.get("/api/v1/clients"))
                     .ifPresent(clients -> nodes.add(node(node.name(), clients)));
