@@ -1,6 +1,9 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.NodeResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,6 +1,11 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import java.net.URI;
 import java.time.Duration;

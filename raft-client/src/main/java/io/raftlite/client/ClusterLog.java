@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonElement;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import java.net.URI;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
 import java.net.URI;

@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.DataCheck.Digest;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.protocol.DigestComparison;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.RecordJson;

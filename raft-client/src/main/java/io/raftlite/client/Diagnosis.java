@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.ClusterStatus.Health;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import java.net.URI;

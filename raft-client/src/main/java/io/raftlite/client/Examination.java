@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.text.Advice;
 import java.util.List;
 import java.util.Objects;
 

@@ -3,6 +3,9 @@ package io.raftlite.client;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CatalogResponse;
@@ -25,7 +28,6 @@ import java.util.function.Supplier;
  * release 1.2 ignore an unknown parameter, but refuse an unknown field or an {@code If-Match}.
  */
 record GroupChanges(ClientContext cluster) {
-
 
     private static final long POLL_NANOS = 200_000_000;
 

@@ -3,6 +3,8 @@ package io.raftlite.client;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -128,8 +130,8 @@ record GroupRequests(ClientContext cluster) {
     /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
     private boolean listAtAny(Map<URI, GroupsResponse> lists) {
         try {
-            NodeResponse list = ClientContext.await(
-                    cluster.calls().begin(() -> cluster.leader().send(ClientRequest.get(GroupsResponse.PATH)), same -> same));
+            NodeResponse list = ClientContext.await(cluster.calls()
+                    .begin(() -> cluster.leader().send(ClientRequest.get(GroupsResponse.PATH)), same -> same));
             lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.StatusCollector.Survey;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import java.net.URI;
 import java.time.Instant;

@@ -1,5 +1,7 @@
 package io.raftlite.client;
 
+import io.raftlite.client.http.ClientRequest;
+
 /**
  * The keys that a watch covers.
  *

@@ -1,6 +1,12 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Members.Member;
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.Durations;
 import java.net.URI;
 import java.time.Duration;

@@ -5,6 +5,15 @@ import io.raftlite.client.RaftClientException.No;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.batch.Attempt;
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -383,8 +392,7 @@ final class LeaderRequest implements Attempt.Reply {
         String detail = problem.detail();
         return switch (code) {
             case "not-found", "compare-failed", "not-a-number" -> Optional.of(new No(detail, code, problem.hint()));
-            case SEEN ->
-                Optional.of(unknown("the cluster no longer keeps its result", code, problem.hint()));
+            case SEEN -> Optional.of(unknown("the cluster no longer keeps its result", code, problem.hint()));
             case "restored" -> Optional.of(unknown(detail, code, problem.hint()));
             case KnownIncarnation.REPLACED ->
                 Optional.of(new Refused(

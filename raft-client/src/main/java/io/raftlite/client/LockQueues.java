@@ -1,6 +1,8 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.Objects;

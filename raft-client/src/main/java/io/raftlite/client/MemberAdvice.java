@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import java.net.URI;
 import java.util.List;

@@ -5,6 +5,9 @@ import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -45,7 +48,8 @@ record MemberChanges(ClientContext cluster, boolean isForced, OptionalLong index
                 .flatMap(LeaderInfo::url)
                 .flatMap(Endpoint::member);
         // A removed node knows no leader, and has an old member list.
-        Optional<URI> leader = known.or(() -> StatusCollector.status(cluster).leader().map(NodeStatus::url));
+        Optional<URI> leader =
+                known.or(() -> StatusCollector.status(cluster).leader().map(NodeStatus::url));
         if (leader.isEmpty()
                 || (known.isPresent() && cluster.endpoints().leader().equals(leader))) {
             return Members.of(json);

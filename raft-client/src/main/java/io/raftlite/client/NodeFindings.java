@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.protocol.MemberInfo;

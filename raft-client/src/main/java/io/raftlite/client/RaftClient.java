@@ -1,6 +1,12 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.No;
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.ClientSecurity;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.CommandFrames;

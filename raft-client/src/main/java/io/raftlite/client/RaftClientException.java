@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.text.Advice;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

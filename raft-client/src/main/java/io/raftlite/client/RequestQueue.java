@@ -1,6 +1,9 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Advice;
 import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.util.List;

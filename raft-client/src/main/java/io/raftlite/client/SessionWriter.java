@@ -3,6 +3,11 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.SessionWindow;
@@ -30,12 +35,12 @@ import org.slf4j.LoggerFactory;
 final class SessionWriter extends BoundedSendQueue {
     static final int MAX_WAITING = 4_096;
 
-
     /**
      * The codes that mean that a session is over. A command that still waits for its response cannot be seen already,
      * unless another client uses the session.
      */
-    private static final Set<String> EXPIRY_CODES = Set.of("session-expired", LeaderRequest.SEEN, KnownIncarnation.REPLACED);
+    private static final Set<String> EXPIRY_CODES =
+            Set.of("session-expired", LeaderRequest.SEEN, KnownIncarnation.REPLACED);
 
     /** The distance between two possible first numbers. */
     static final long FIRST_STEP = 1L << 20;

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.Members.Member;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;

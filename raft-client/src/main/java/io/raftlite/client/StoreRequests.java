@@ -3,6 +3,8 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.No;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import io.raftlite.client.text.Keys;
 import io.raftlite.protocol.CommandFrames;

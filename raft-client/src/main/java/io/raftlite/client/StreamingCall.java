@@ -1,6 +1,12 @@
 package io.raftlite.client;
 
 import io.raftlite.client.ClusterAdmin.Progress;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.RequestContent;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.RecordJson;

@@ -2,6 +2,9 @@ package io.raftlite.client;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.http.ClientRequest;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -1,5 +1,8 @@
 package io.raftlite.client;
 
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import java.util.Arrays;
 
@@ -10,9 +13,7 @@ import java.util.Arrays;
  * for it, so the client begins that text with the reason's own mark. What a node has written follows the mark, and decides nothing.
  */
 enum UnreachableReason {
-    UNAUTHORIZED(
-            "needs a token: ",
-            Advice.TOKEN),
+    UNAUTHORIZED("needs a token: ", Advice.TOKEN),
     FORBIDDEN("denies access: ", Advice.of("use another token, or have its line changed in the file of tokens")),
     UNGROUPED(
             "it has no groups",

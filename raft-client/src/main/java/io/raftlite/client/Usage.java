@@ -3,6 +3,7 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import java.time.Duration;
 import java.util.ArrayList;

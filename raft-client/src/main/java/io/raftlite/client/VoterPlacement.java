@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
+import io.raftlite.client.text.Advice;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,8 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.KnownIncarnation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

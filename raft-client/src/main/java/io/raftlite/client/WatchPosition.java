@@ -1,5 +1,6 @@
 package io.raftlite.client;
 
+import io.raftlite.client.http.KnownIncarnation;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,6 +3,8 @@ package io.raftlite.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.protocol.SessionWindow;
 import java.net.ProtocolException;
 import java.net.URI;

@@ -3,6 +3,7 @@ package io.raftlite.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.raftlite.client.http.ClientSecurity;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.tls.TlsFiles;
 import java.io.ByteArrayOutputStream;
@@ -413,7 +414,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /** Returns the settings of a client without certificates and token. */
-    static ClientSecurity noSecurity() {
+    public static ClientSecurity noSecurity() {
         TlsFiles none = new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         return new ClientSecurity(none, Optional.empty(), Optional.empty(), Optional.empty());
     }

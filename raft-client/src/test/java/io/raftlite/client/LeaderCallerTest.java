@@ -3,6 +3,10 @@ package io.raftlite.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

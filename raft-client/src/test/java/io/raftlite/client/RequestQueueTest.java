@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.NodeResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

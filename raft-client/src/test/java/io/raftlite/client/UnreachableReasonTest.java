@@ -2,6 +2,8 @@ package io.raftlite.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
 import java.io.IOException;
 import java.net.URI;
 import javax.net.ssl.SSLPeerUnverifiedException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
+import io.raftlite.client.text.Advice;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

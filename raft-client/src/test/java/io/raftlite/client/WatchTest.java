@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.FakeNode.Received;
 import io.raftlite.client.FakeNode.Response;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -67,6 +67,8 @@ final class ImportRulesTest {
     private static final String KV = "io.raftlite.node.kv";
     private static final String DISK = "io.raftlite.node.storage";
     private static final String CLIENT = "io.raftlite.client";
+    private static final String CLIENT_HTTP = "io.raftlite.client.http";
+    private static final String CLIENT_BATCH = "io.raftlite.client.batch";
     private static final String CLIENT_TEXT = "io.raftlite.client.text";
     private static final String COMMON = "io.raftlite.common";
     private static final String API_RECORDS = "io.raftlite.protocol";
@@ -363,7 +365,22 @@ final class ImportRulesTest {
             .that()
             .resideInAnyPackage(CLIENT, CLIENT_TEXT, TLS)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(CLIENT, CLIENT_TEXT, TLS).or(STARTED));
+            .onlyDependOnClassesThat(areNotOursExcept(CLIENT, CLIENT_BATCH, CLIENT_HTTP, CLIENT_TEXT, TLS)
+                    .or(STARTED));
+
+    @ArchTest
+    static final ArchRule a_request_to_one_node_knows_neither_batches_nor_the_public_client = classes()
+            .that()
+            .resideInAPackage(CLIENT_HTTP)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(CLIENT_HTTP, CLIENT_TEXT, TLS));
+
+    @ArchTest
+    static final ArchRule the_batches_of_a_client_see_only_its_requests = classes()
+            .that()
+            .resideInAPackage(CLIENT_BATCH)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(CLIENT_BATCH, CLIENT_HTTP, CLIENT_TEXT));
 
     /** The command line has a package of its own, so the compiler limits it to the client's public API. */
     @ArchTest
@@ -384,7 +401,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule a_client_needs_nothing_that_only_command_lines_need = noClasses()
             .that()
-            .resideInAnyPackage(CLIENT, CLIENT_TEXT, TLS, CLIENT_RECIPES)
+            .resideInAnyPackage(CLIENT, CLIENT_BATCH, CLIENT_HTTP, CLIENT_TEXT, TLS, CLIENT_RECIPES)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("picocli..", "org.HdrHistogram..");
@@ -423,6 +440,8 @@ final class ImportRulesTest {
                     KV,
                     DISK,
                     CLIENT,
+                    CLIENT_BATCH,
+                    CLIENT_HTTP,
                     CLIENT_TEXT,
                     COMMON,
                     API_RECORDS,

@@ -5,6 +5,9 @@
  * io.raftlite.protocol.RecordJson} writes and reads them, and {@code openapi.json} documents them. The name of a component is
  * the name of a released field, so it must not change.
  *
+ * <p>{@link io.raftlite.protocol.CommandFrames} is the format of a batch, and {@link io.raftlite.protocol.StreamFrames} that of
+ * a connection for batches. {@link io.raftlite.protocol.SessionWindow} numbers the commands of a session.
+ *
  * <p>Internal: it may change with every version.
  */
 @NullMarked

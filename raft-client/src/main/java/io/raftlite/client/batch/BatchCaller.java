@@ -1,0 +1,88 @@
+package io.raftlite.client.batch;
+
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import java.net.URI;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Sends the requests of one client to nodes. Commands and queries go into the {@link NodeQueue} of their node, which sends them
+ * in batches. Each command gets its own response. Thread-safe.
+ */
+public final class BatchCaller {
+    /**
+     * What the commands of a batch have in common.
+     *
+     * <p>A batch has the timeout of its most urgent command, so commands with very different timeouts are not mixed:
+     * within a batch, none has more than twice the time of another.
+     *
+     * @param timeoutClass the number of binary digits of the timeout in milliseconds
+     */
+    private record Key(URI node, String path, boolean forwards, int timeoutClass) {
+        private static Key of(URI node, Attempt attempt) {
+            int timeoutClass = Long.SIZE
+                    - Long.numberOfLeadingZeros(attempt.deadline().timeout().toMillis());
+            return new Key(node, attempt.request().pathAndQuery(), attempt.forwards(), timeoutClass);
+        }
+    }
+
+    private record Target(NodeQueue queue, Destination destination) {}
+
+    private final HttpCaller caller;
+    private final NodeQueues queues;
+    private final Map<Key, Target> targets = new ConcurrentHashMap<>();
+
+    /** Creates the batch caller of a client that owns its connections. */
+    public BatchCaller(HttpCaller caller) {
+        this(caller, new NodeQueues(caller));
+        caller.setListener(queues);
+    }
+
+    private BatchCaller(HttpCaller caller, NodeQueues queues) {
+        this.caller = caller;
+        this.queues = queues;
+    }
+
+    /** Returns a caller for the endpoints of a group, with the same queues and connections. */
+    public BatchCaller sharedBy(Endpoints endpoints) {
+        return new BatchCaller(caller.sharedBy(endpoints), queues);
+    }
+
+    public HttpCaller caller() {
+        return caller;
+    }
+
+    NodeQueues queues() {
+        return queues;
+    }
+
+    /** Sends a request, in a batch if it is a command or query for the state machine. */
+    public void call(URI node, Attempt attempt) {
+        if (attempt.request().isBatchable()) {
+            Target target = target(Key.of(node, attempt), attempt);
+            target.queue.add(target.destination, attempt);
+            return;
+        }
+        var unused = caller.call(
+                        node,
+                        attempt.request(),
+                        attempt.path(),
+                        attempt.deadline().left())
+                .whenComplete((response, failure) -> attempt.reply()
+                        .take(
+                                response == null || response.each().isEmpty()
+                                        ? response
+                                        : response.each().get(0),
+                                failure));
+    }
+
+    private Target target(Key key, Attempt attempt) {
+        Target known = targets.get(key);
+        return known != null
+                ? known
+                : targets.computeIfAbsent(
+                        key,
+                        same -> new Target(queues.of(key.node), new Destination(caller, key.node, attempt.path())));
+    }
+}

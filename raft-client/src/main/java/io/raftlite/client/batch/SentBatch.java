@@ -1,0 +1,117 @@
+package io.raftlite.client.batch;
+
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.KnownIncarnation;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.protocol.StreamFrames;
+import java.net.ProtocolException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Commands for one destination, from their sending until their results are delivered. Used by one thread at a time. */
+final class SentBatch {
+    private final Destination destination;
+    private final List<Attempt> attempts;
+    private final Runnable resume;
+    private final ClientRequest request;
+    private final Deadline deadline;
+    private @Nullable NodeResponse response;
+    private @Nullable Throwable failure;
+
+    /** @param resume lets the destination send its next batch */
+    SentBatch(Destination destination, List<Attempt> attempts, Runnable resume) {
+        this.destination = destination;
+        this.attempts = attempts;
+        this.resume = resume;
+        List<ClientRequest> requests = new ArrayList<>(attempts.size());
+        Deadline urgent = attempts.get(0).deadline();
+        for (Attempt attempt : attempts) {
+            requests.add(attempt.request());
+            urgent = attempt.deadline().atNanos() - urgent.atNanos() < 0 ? attempt.deadline() : urgent;
+        }
+        this.request = ClientRequest.batchOf(requests);
+        this.deadline = urgent;
+    }
+
+    Destination destination() {
+        return destination;
+    }
+
+    /** Returns the size of the commands in bytes. */
+    int length() {
+        return request.length();
+    }
+
+    /** Returns the deadline of the most urgent command. */
+    Deadline deadline() {
+        return deadline;
+    }
+
+    /** Returns the frame with which a stream sends this batch. */
+    StreamFrames.Request frame(int number) {
+        String incarnation = request.incarnation().map(KnownIncarnation::disks).orElse("");
+        ByteBuffer body = ByteBuffer.wrap(request.content().orElseThrow().bytes());
+        return new StreamFrames.Request(number, destination.target(), incarnation, body);
+    }
+
+    /** Reads the response from a stream, and records its cluster incarnation. */
+    NodeResponse read(StreamFrames.Response frame) throws ProtocolException {
+        if (frame.status() == NodeResponse.OK && !frame.incarnation().isEmpty()) {
+            request.incarnation().ifPresent(own -> own.update(frame.incarnation()));
+            destination.caller().incarnation().update(frame.incarnation());
+        }
+        return NodeResponse.of(destination.node(), frame.status(), frame.location(), frame.type(), frame.body());
+    }
+
+    /** Sends the batch as an HTTP request on another thread, which passes it to {@code ended} with its response or failure. */
+    void sendOverHttp(Consumer<SentBatch> ended) {
+        destination.caller().execute(() -> ended.accept(send()));
+    }
+
+    private SentBatch send() {
+        try {
+            return end(
+                    destination.caller().callBlocking(destination.node(), request, destination.path(), deadline.left()),
+                    null);
+        } catch (Throwable reason) {
+            // Each command must fail with any error, and the next batch must be sent.
+            return end(null, reason);
+        }
+    }
+
+    /** Records the response or the failure. */
+    SentBatch end(@Nullable NodeResponse response, @Nullable Throwable failure) {
+        this.response = response;
+        this.failure = failure;
+        return this;
+    }
+
+    /** Adds a task for each command, which gives it its result. */
+    void addRepliesTo(List<Runnable> replies) {
+        for (int i = 0; i < attempts.size(); i++) {
+            int position = i;
+            replies.add(() -> reply(position));
+        }
+    }
+
+    private void reply(int position) {
+        Attempt.Reply reply = attempts.get(position).reply();
+        if (response == null || response.each().isEmpty()) {
+            reply.take(response, failure);
+        } else if (response.each().size() == attempts.size()) {
+            reply.take(response.each().get(position), null);
+        } else {
+            // The results cannot be matched to commands, so each command may have been done.
+            reply.take(null, new HttpFailure(new ProtocolException("it did not respond to each command once"), true));
+        }
+    }
+
+    void resume() {
+        resume.run();
+    }
+}

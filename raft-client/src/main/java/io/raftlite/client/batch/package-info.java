@@ -1,0 +1,18 @@
+/**
+ * Sends commands to a node in batches, and gives each command its own response.
+ *
+ * <pre>
+ *   {@link BatchCaller}        the entry point: takes an {@link Attempt} at one node
+ *   {@link NodeQueue}          the commands that wait for one node, by {@link Destination}
+ *   {@link SentBatch}          a batch from its sending until its results are delivered
+ *   {@link BatchStream}        matches responses to batches on a {@link BatchSocket}; {@link BatchStreams} opens it
+ *   {@link ResultDelivery}     completes the commands, and then sends the next batches
+ *   {@link CallbackDispatcher} lets other threads take over if a callback blocks
+ * </pre>
+ *
+ * <p>Internal: it may change with every version.
+ */
+@NullMarked
+package io.raftlite.client.batch;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,250 @@
+package io.raftlite.client.http;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
+import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.DigestComparison;
+import io.raftlite.protocol.SessionWindow;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A request for the leader.
+ *
+ * @param pathAndQuery the path, with its parameters
+ * @param content the body of a POST or a PUT; empty for a GET, and for a write that is a DELETE
+ * @param isWrite whether it may change something, so that it must not be repeated while its outcome is unknown
+ * @param idempotencyKey the key by which nodes recognise a repeated request; empty for none
+ * @param isRepeatable whether a write takes effect at most once, however often it is sent
+ * @param incarnation the cluster incarnation that its session or position belongs to; empty if it has neither
+ */
+public record ClientRequest(
+        String pathAndQuery,
+        Optional<RequestContent> content,
+        boolean isWrite,
+        String idempotencyKey,
+        boolean isRepeatable,
+        Optional<KnownIncarnation> incarnation) {
+    /** The path of compare-and-set with arbitrary values. */
+    public static final String COMPARE_AND_SET = "/api/v1/compare-and-set";
+
+    /** The path that creates a group from a backup. */
+    public static final String RESTORE_GROUP = "/api/v1/restore/";
+
+    /** The path of lock queues; the first waiter holds the lock. */
+    public static final String LOCKS = "/api/v1/locks/";
+
+    /** The parameter for a long poll: how long the node may delay its response. */
+    public static final String WAIT = "wait=";
+
+    /** The path of single commands. Unlike {@link #BATCH}, it takes idempotency keys and the options of reads. */
+    private static final String SUBMIT = "/submit";
+
+    private static final String BATCH = "/api/v1/submit-batch";
+    private static final String KEYS = "/api/v1/kv";
+    private static final String MACHINE = "/api/v1/machine/";
+    private static final String MACHINE_SUBMIT = MACHINE + "submit";
+    private static final String MACHINE_READ = MACHINE + "read";
+
+    /** The path of the digest of a node's state, without the index. */
+    public static final String SNAPSHOT = "/api/v1/snapshot";
+
+    public static final String RECOVER = "/api/v1/recover";
+
+    /** A node reads its whole state for a digest or a snapshot, which may be a database of many gigabytes. */
+    private static final Duration WHOLE_STATE_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final String QUERY = "GET";
+
+    /** The component that serves a request. */
+    public enum Target {
+        /** Any state machine that takes bytes. */
+        ANY_MACHINE,
+        /** The key-value store. */
+        STORE,
+        /** The node, whatever its state machine is. */
+        NODE
+    }
+
+    ClientRequest(String pathAndQuery, Optional<RequestContent> content, boolean isWrite) {
+        this(pathAndQuery, content, isWrite, "", false, Optional.empty());
+    }
+
+    /** Returns this request bound to one cluster incarnation. */
+    public ClientRequest of(KnownIncarnation cluster) {
+        return new ClientRequest(pathAndQuery, content, isWrite, idempotencyKey, isRepeatable, Optional.of(cluster));
+    }
+
+    /** Adds an idempotency key if this is a write. */
+    public ClientRequest keyed(String key) {
+        return isWrite ? new ClientRequest(pathAndQuery, content, true, key, true, incarnation) : this;
+    }
+
+    /** Marks a write as harmless when it is repeated. */
+    public ClientRequest repeatable() {
+        return new ClientRequest(pathAndQuery, content, isWrite, idempotencyKey, true, incarnation);
+    }
+
+    /** Adds the session and the sequence number to a command. */
+    public ClientRequest inSession(SessionWindow.Position position) {
+        byte[] frame = CommandFrames.inSession(content.orElseThrow().bytes(), position);
+        Optional<RequestContent> numbered = Optional.of(new RequestContent(CommandFrames.CONTENT_TYPE, frame));
+        return new ClientRequest(pathAndQuery, numbered, true, "", true, incarnation);
+    }
+
+    /** Returns whether this command or query can join a batch for the same path. A read with options cannot. */
+    public boolean isBatchable() {
+        return content.isPresent()
+                && content.get().type().equals(CommandFrames.CONTENT_TYPE)
+                && pathAndQuery.indexOf('?') < 0;
+    }
+
+    /** Returns whether the state machine executes this request and returns a result. */
+    public boolean isCommand() {
+        return content.isPresent() && target() != Target.NODE;
+    }
+
+    /** Returns the component that serves this request. */
+    public Target target() {
+        if (pathAndQuery.startsWith(MACHINE)) {
+            return Target.ANY_MACHINE;
+        }
+        boolean isStore = pathAndQuery.startsWith(BATCH)
+                || pathAndQuery.startsWith(SUBMIT)
+                || pathAndQuery.startsWith(KEYS)
+                || pathAndQuery.startsWith(COMPARE_AND_SET);
+        return isStore ? Target.STORE : Target.NODE;
+    }
+
+    /** Returns whether the node that is asked serves this request from its own state, whether it leads or not. */
+    public boolean isAboutNode() {
+        return pathAndQuery.equals(SNAPSHOT) || pathAndQuery.equals(ClusterResponse.PATH);
+    }
+
+    /** Returns the size of the body in bytes. */
+    public int length() {
+        return content.isPresent() ? content.get().bytes().length : 0;
+    }
+
+    /** Opens a session. A repeated request does no harm, because unused sessions expire. */
+    public static ClientRequest register() {
+        return new ClientRequest("/api/v1/sessions", Optional.of(RequestContent.of(RequestContent.JSON, "{}")), false);
+    }
+
+    /** Returns whether it must not be sent again while its outcome is unknown. */
+    public boolean isOnce() {
+        return isWrite && !isRepeatable;
+    }
+
+    /** Returns the timeout of one attempt, given the time that is left for all of them, and the usual timeout. */
+    public Duration attemptTimeout(Duration left, Duration usual) {
+        if (pathAndQuery.startsWith(DigestComparison.PATH)
+                || pathAndQuery.equals(SNAPSHOT)
+                || pathAndQuery.equals(RECOVER)) {
+            // Another attempt would begin the same work again, beside the first one.
+            return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
+        }
+        return isOnce() ? left : Durations.min(left, usual);
+    }
+
+    /** Creates a command of the store. */
+    public static ClientRequest command(String command) {
+        ByteBuffer bytes = ByteBuffer.wrap(command.getBytes(StandardCharsets.UTF_8));
+        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(bytes)), !isQuery(command));
+    }
+
+    /** Creates a command of the store that will get an idempotency key, or a query with options. */
+    public static ClientRequest command(String command, String parameters) {
+        RequestContent body = RequestContent.of(
+                RequestContent.JSON, Json.of("command", command).toString());
+        return new ClientRequest(SUBMIT + parameters, Optional.of(body), !isQuery(command));
+    }
+
+    private static boolean isQuery(String command) {
+        String stripped = command.stripLeading();
+        return stripped.regionMatches(true, 0, QUERY, 0, QUERY.length())
+                && (stripped.length() == QUERY.length() || Character.isWhitespace(stripped.charAt(QUERY.length())));
+    }
+
+    /** Creates a command of any bytes for the log of the store. */
+    public static ClientRequest data(byte[] command) {
+        return new ClientRequest(BATCH, Optional.of(RequestContent.frame(ByteBuffer.wrap(command))), true);
+    }
+
+    /** Creates a command for any state machine. */
+    public static ClientRequest command(ByteBuffer command) {
+        return new ClientRequest(MACHINE_SUBMIT, Optional.of(RequestContent.frame(command)), true);
+    }
+
+    /** Creates a command for any state machine that will get an idempotency key. */
+    public static ClientRequest single(ByteBuffer command) {
+        byte[] copy = new byte[Objects.requireNonNull(command, "bytes").remaining()];
+        command.duplicate().get(copy);
+        return new ClientRequest(MACHINE_SUBMIT, Optional.of(new RequestContent(RequestContent.BYTES, copy)), true);
+    }
+
+    /** Creates a query for any state machine; {@code parameters} has its options. */
+    public static ClientRequest query(ByteBuffer query, String parameters) {
+        return new ClientRequest(MACHINE_READ + parameters, Optional.of(RequestContent.frame(query)), false);
+    }
+
+    /** Combines requests for the same path, and for one cluster, into a batch. */
+    public static ClientRequest batchOf(List<ClientRequest> requests) {
+        int length = 0;
+        for (ClientRequest request : requests) {
+            length += request.length();
+        }
+        ByteBuffer frames = ByteBuffer.allocate(length);
+        Optional<KnownIncarnation> incarnation = Optional.empty();
+        for (ClientRequest request : requests) {
+            frames.put(request.content.orElseThrow().bytes());
+            incarnation = incarnation.isPresent() ? incarnation : request.incarnation;
+        }
+        RequestContent batch = new RequestContent(CommandFrames.CONTENT_TYPE, frames.array());
+        return new ClientRequest(requests.get(0).pathAndQuery, Optional.of(batch), true, "", false, incarnation);
+    }
+
+    public static ClientRequest put(String path, JsonObject body) {
+        RequestContent content =
+                new RequestContent(RequestContent.JSON, body.toString().getBytes(StandardCharsets.UTF_8), "PUT");
+        return new ClientRequest(path, Optional.of(content), true).repeatable();
+    }
+
+    public static ClientRequest post(String path, JsonObject body) {
+        return new ClientRequest(path, Optional.of(RequestContent.of(RequestContent.JSON, body.toString())), true);
+    }
+
+    public static ClientRequest post(String pathAndQuery, String text) {
+        return new ClientRequest(pathAndQuery, Optional.of(RequestContent.of(RequestContent.TEXT, text)), true);
+    }
+
+    /** Creates a DELETE, which is safe to repeat because its path names one resource. */
+    public static ClientRequest delete(String path) {
+        return new ClientRequest(path, Optional.empty(), true).repeatable();
+    }
+
+    public static ClientRequest get(String pathAndQuery) {
+        return new ClientRequest(pathAndQuery, Optional.empty(), false);
+    }
+
+    /** Returns whether this is a long poll, which must not count against the limit of concurrent requests. */
+    boolean mayWait() {
+        return pathAndQuery.startsWith(LOCKS) && pathAndQuery.contains(WAIT);
+    }
+
+    /** Returns whether this request removes a waiter from the queue of a lock. */
+    boolean isRelease() {
+        return isWrite && content.isEmpty() && pathAndQuery.startsWith(LOCKS);
+    }
+
+    /** Returns the path with the parameter that makes a follower name the leader instead of forwarding the request. */
+    public String withoutForwarding() {
+        return pathAndQuery + (pathAndQuery.indexOf('?') < 0 ? "?" : "&") + "forward=false";
+    }
+}

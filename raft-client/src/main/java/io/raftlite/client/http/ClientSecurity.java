@@ -1,0 +1,146 @@
+package io.raftlite.client.http;
+
+import io.raftlite.tls.TextFiles;
+import io.raftlite.tls.Tls;
+import io.raftlite.tls.TlsFiles;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509TrustManager;
+import okhttp3.OkHttpClient;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The certificates that a client trusts, and its own credentials: a certificate, a token or both. */
+public final class ClientSecurity {
+    private static final Logger logger = LoggerFactory.getLogger(ClientSecurity.class);
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
+
+    private static final TlsFiles NO_FILES =
+            new TlsFiles(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** TLS settings that the embedding program provides. */
+    public record Context(SSLContext context, X509TrustManager trust) {}
+
+    private final Optional<Tls> tls;
+    private final Optional<Context> context;
+    private final Optional<Path> tokenFile;
+    private volatile Optional<String> token;
+    private volatile long tokenReadNanos;
+    private volatile long tlsReadNanos = System.nanoTime();
+    private @Nullable FileTime tokenTime;
+
+    /** @throws IllegalArgumentException naming the file that cannot be used, or settings that contradict each other */
+    public ClientSecurity(TlsFiles files, Optional<Context> context, Optional<String> token, Optional<Path> tokenFile) {
+        if (token.isPresent() && tokenFile.isPresent()) {
+            throw new IllegalArgumentException("there are two tokens: leave out one of token() and tokenFile()");
+        }
+        if (context.isPresent() && !files.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "tls() replaces the files with certificates: leave it out, or authorities() and certificate()");
+        }
+        this.context = context;
+        this.token = token;
+        this.tokenFile = tokenFile;
+        try {
+            this.tls = files.isEmpty() ? Optional.empty() : Optional.of(Tls.read(files));
+            readToken();
+        } catch (IOException wrong) {
+            throw new IllegalArgumentException(wrong.getMessage(), wrong);
+        }
+    }
+
+    private void readToken() throws IOException {
+        if (tokenFile.isEmpty()) {
+            return;
+        }
+        Path file = tokenFile.get();
+        if (!Files.isReadable(file)) {
+            throw new IOException("cannot read the token file " + file);
+        }
+        FileTime time = Files.getLastModifiedTime(file);
+        if (!time.equals(tokenTime)) {
+            // The file may have both lines that 'raft-node token' prints; the first one is the token.
+            String first = TextFiles.firstLine(file).orElseThrow(() -> new IOException(file + " has no token"));
+            token = Optional.of(requireToken(first));
+            tokenTime = time;
+        }
+        tokenReadNanos = System.nanoTime();
+    }
+
+    /** Throws an exception if a header cannot have this token. The message does not show the token. */
+    public static String requireToken(String token) {
+        if (!token.matches("[!-~]+")) {
+            throw new IllegalArgumentException("the token must be one word of visible ASCII");
+        }
+        return token;
+    }
+
+    /** Enables TLS. */
+    OkHttpClient.Builder secure(OkHttpClient.Builder client) {
+        if (context.isPresent()) {
+            return client.sslSocketFactory(
+                    context.get().context().getSocketFactory(), context.get().trust());
+        }
+        Tls files = tls.orElseGet(ClientSecurity::ofJava);
+        return client.sslSocketFactory(files.sockets(), files.trust());
+    }
+
+    /** Returns the CA certificates that Java trusts. They are read only by clients that need them, because it takes a while. */
+    private static Tls ofJava() {
+        try {
+            return Tls.read(NO_FILES);
+        } catch (IOException broken) {
+            throw new IllegalStateException(broken.getMessage(), broken);
+        }
+    }
+
+    /** Reads changed certificates once a second at most: a busy client may never open another connection. */
+    void refreshIfDue() {
+        if (tls.isPresent() && System.nanoTime() - tlsReadNanos > REFRESH_NANOS) {
+            refresh();
+        }
+    }
+
+    /** Reads changed certificates, and closes the connections to nodes that are no longer trusted. */
+    void refresh() {
+        tlsReadNanos = System.nanoTime();
+        try {
+            if (tls.isPresent()) {
+                tls.get().refresh();
+            }
+        } catch (IOException wrong) {
+            logger.debug("keeps the old certificates reason=\"{}\"", wrong.getMessage());
+        }
+    }
+
+    /** Returns the header with the token; empty if others could read it in transit. */
+    Optional<String> authorization(URI node) {
+        // Java finds no host in an address whose host name has an underscore.
+        boolean isPrivate = node.getScheme().equals("https") || THIS_MACHINE.contains(String.valueOf(node.getHost()));
+        if (!isPrivate) {
+            return Optional.empty();
+        }
+        if (tokenFile.isPresent() && System.nanoTime() - tokenReadNanos > REFRESH_NANOS) {
+            refreshToken();
+        }
+        return token.map(value -> "Bearer " + value);
+    }
+
+    private synchronized void refreshToken() {
+        try {
+            readToken();
+        } catch (IOException | IllegalArgumentException wrong) {
+            tokenReadNanos = System.nanoTime();
+            logger.debug("keeps the old token reason=\"{}\"", wrong.getMessage());
+        }
+    }
+}

@@ -1,0 +1,510 @@
+package io.raftlite.client.http;
+
+import io.raftlite.common.Durations;
+import io.raftlite.common.ShortCacheDns;
+import io.raftlite.common.Timer;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.StreamFrames;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.Connection;
+import okhttp3.ConnectionPool;
+import okhttp3.ConnectionSpec;
+import okhttp3.Dispatcher;
+import okhttp3.Dns;
+import okhttp3.EventListener;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import org.jspecify.annotations.Nullable;
+
+/** Sends one request to one node, once. The callers decide whether to repeat it, because they know what it does. */
+public final class HttpCaller implements AutoCloseable {
+    /**
+     * The maximum number of concurrent requests that cannot be batched. With more of them, each would take so long that
+     * fewer complete in time.
+     */
+    public static final int MAX_IN_FLIGHT = 128;
+
+    private static final int MAX_THREADS = 2_048;
+    private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
+    public static final int MAX_BODY_BYTES = 64 << 20;
+    private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
+
+    private static final Duration MAX_PROBE = Duration.ofSeconds(5);
+
+    /** Makes a node name the node that serves a stream, instead of forwarding it for as long as it lasts. */
+    private static final String FORWARD = Forwarding.HOPS_HEADER;
+
+    private static final Duration IDLE = Duration.ofMinutes(1);
+
+    private static final Map<String, MediaType> TYPES = Stream.of(
+                    RequestContent.JSON, RequestContent.TEXT, RequestContent.BYTES, CommandFrames.CONTENT_TYPE)
+            .collect(Collectors.toMap(Function.identity(), MediaType::get));
+
+    /** Is notified of what concerns the connections that {@link #upgrade} has opened. Its methods must not block. */
+    public interface Listener {
+        /** Called when a node offers a stream for batches. */
+        default void onStreamOffered(URI node) {}
+
+        /** Called when a node says that it is about to stop. */
+        default void onNodeStopping(URI node) {}
+
+        /** Called when the caller that owns the connections is closed. */
+        default void onClose() {}
+    }
+
+    /**
+     * A connection that no longer carries HTTP.
+     *
+     * @param streams OkHttp's view of the socket, through which it must be closed
+     * @param authorization the header with which it was opened
+     */
+    public record Upgraded(Socket socket, okio.Socket streams, Optional<String> authorization) {}
+
+    /** Tracks whether a request was sent, and on which socket. */
+    private final class Progress extends EventListener {
+        private final long startNanos = System.nanoTime();
+        private volatile boolean isSent;
+        private volatile boolean isLate;
+        private volatile @Nullable Socket socket;
+
+        @Override
+        public void secureConnectStart(Call call) {
+            security.refresh();
+        }
+
+        /** Subtracts the time in the queue: OkHttp measures the timeout from the end of the queue, not from the call. */
+        @Override
+        public void dispatcherQueueEnd(Call call, Dispatcher dispatcher) {
+            long leftNanos = call.timeout().timeoutNanos() - (System.nanoTime() - startNanos);
+            if (leftNanos > 0) {
+                call.timeout().timeout(leftNanos, TimeUnit.NANOSECONDS);
+            } else {
+                isLate = true;
+                call.cancel();
+            }
+        }
+
+        @Override
+        public void connectionAcquired(Call call, Connection connection) {
+            socket = connection.socket();
+        }
+
+        @Override
+        public void requestHeadersStart(Call call) {
+            isSent = true;
+        }
+    }
+
+    private final Duration timeout;
+    private final OkHttpClient client;
+    private final ExecutorService threads;
+    /** Parsed addresses; parsing one takes longer than sending a small request. */
+    private final Map<URI, HttpUrl> addresses = new ConcurrentHashMap<>();
+
+    private final Endpoints endpoints;
+    private final ClientSecurity security;
+    private final MemberRoutes routes;
+
+    /** The caller whose connections this one shares; null if this one owns them. */
+    private final @Nullable HttpCaller owner;
+
+    /** The cluster incarnation of the versions and indexes that the program has read. */
+    private volatile KnownIncarnation incarnation = new KnownIncarnation();
+
+    private volatile Listener listener = new Listener() {};
+    private volatile boolean closed;
+
+    private HttpCaller(HttpCaller owner, Endpoints endpoints) {
+        this.owner = owner;
+        this.security = owner.security;
+        this.timeout = owner.timeout;
+        this.endpoints = endpoints;
+        this.threads = owner.threads;
+        this.client = owner.client;
+        this.listener = owner.listener;
+        this.routes = owner.routes;
+    }
+
+    public HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
+        this(timeout, endpoints, security, false);
+    }
+
+    /** @param usesOnlyGiven whether it connects to no other addresses than the given endpoints */
+    public HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security, boolean usesOnlyGiven) {
+        this.owner = null;
+        this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
+        this.security = security;
+        this.timeout = timeout;
+        this.endpoints = endpoints;
+        this.threads = new ThreadPoolExecutor(0, MAX_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
+            Thread thread = new Thread(task, "raft-client");
+            thread.setDaemon(true);
+            return thread;
+        });
+        Dispatcher dispatcher = new Dispatcher(threads);
+        // Most requests go to the leader, which is one host. With a lower limit for each host, OkHttp would search all
+        // waiting requests after each response.
+        dispatcher.setMaxRequests(MAX_IN_FLIGHT);
+        dispatcher.setMaxRequestsPerHost(MAX_IN_FLIGHT);
+        OkHttpClient.Builder client = new OkHttpClient.Builder()
+                .dispatcher(dispatcher)
+                .protocols(List.of(Protocol.HTTP_1_1))
+                .connectionSpecs(
+                        // Preparing a client for TLS takes a while.
+                        endpoints.hasEncrypted()
+                                ? List.of(ConnectionSpec.MODERN_TLS, ConnectionSpec.CLEARTEXT)
+                                : List.of(ConnectionSpec.CLEARTEXT))
+                .proxy(Proxy.NO_PROXY)
+                .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
+                .retryOnConnectionFailure(false)
+                // By default, all but five idle ones are closed, and many callers would open new ones all the time.
+                .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
+                .addInterceptor(routes)
+                .addNetworkInterceptor(new SocketInterceptor())
+                .addNetworkInterceptor(HttpCaller::withoutRetry)
+                .followRedirects(false)
+                .connectTimeout(Durations.min(timeout, MAX_CONNECT))
+                .readTimeout(Duration.ZERO)
+                .writeTimeout(Duration.ZERO)
+                .eventListenerFactory(HttpCaller::progress);
+        this.client = (endpoints.hasEncrypted() ? security.secure(client) : client).build();
+    }
+
+    /** After 503 with Retry-After: 0, OkHttp sends a request again, although retries and redirects are off. */
+    private static Response withoutRetry(Interceptor.Chain chain) throws IOException {
+        return chain.proceed(chain.request())
+                .newBuilder()
+                .removeHeader("Retry-After")
+                .build();
+    }
+
+    private Request.Builder request(URI node, String pathAndQuery) {
+        return address(new Request.Builder(), node, pathAndQuery)
+                .tag(Progress.class, new Progress())
+                .tag(MemberRoutes.Destination.class, new MemberRoutes.Destination(node, pathAndQuery));
+    }
+
+    private Request.Builder address(Request.Builder request, URI node, String pathAndQuery) {
+        HttpUrl known = addresses.computeIfAbsent(node, uri -> HttpUrl.get(uri.toString()));
+        HttpUrl address = known.resolve(node.getRawPath() + pathAndQuery);
+        request.url(Objects.requireNonNull(address, "a path leads to an address on the same node"));
+        authorization(node).ifPresent(authorization -> request.header("Authorization", authorization));
+        return request;
+    }
+
+    /** Returns the same request for another node, with the credentials for that one. */
+    Request redirect(Request request, URI node, String pathAndQuery) {
+        return address(request.newBuilder().removeHeader("Authorization"), node, pathAndQuery)
+                .build();
+    }
+
+    /** Asks a port for any response at all, and returns why there is none; blocks. */
+    Optional<IOException> probe(URI port) {
+        Request request = new Request.Builder()
+                .url(port + "/livez")
+                .tag(Progress.class, new Progress())
+                .build();
+        Call call = client.newCall(request);
+        call.timeout().timeout(MAX_PROBE.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            if (isClosed()) {
+                throw new IOException("the client is closed");
+            }
+            call.execute().close();
+            return Optional.empty();
+        } catch (IOException failure) {
+            return Optional.of(failure);
+        }
+    }
+
+    public MemberRoutes routes() {
+        return routes;
+    }
+
+    /** Returns the header for a node. A password in the address is for a proxy, and has priority. */
+    public Optional<String> authorization(URI node) {
+        security.refreshIfDue();
+        String password = endpoints.authorizations().get(node);
+        return password == null ? security.authorization(node) : Optional.of(password);
+    }
+
+    /** Sends a GET; the future may fail with an {@link HttpFailure}. */
+    public CompletableFuture<NodeResponse> get(URI node, String pathAndQuery, Duration callTimeout) {
+        return call(node, ClientRequest.get(pathAndQuery), pathAndQuery, callTimeout);
+    }
+
+    /** Sends a request to the given path, which may have a parameter against forwarding. */
+    public CompletableFuture<NodeResponse> call(
+            URI node, ClientRequest clientRequest, String pathAndQuery, Duration callTimeout) {
+        CompletableFuture<NodeResponse> result = new CompletableFuture<>();
+        Runnable task = () -> {
+            try {
+                result.complete(callBlocking(node, clientRequest, pathAndQuery, callTimeout));
+            } catch (HttpFailure failure) {
+                result.completeExceptionally(failure);
+            }
+        };
+        if (clientRequest.mayWait()) {
+            // A long poll gets its own thread, and does not count against the limit of requests.
+            execute(task);
+        } else if (clientRequest.isRelease() && !Thread.currentThread().isInterrupted()) {
+            // The caller waits for it anyway, and waking another thread takes time.
+            task.run();
+        } else {
+            enqueue(node, clientRequest, prepare(request(node, pathAndQuery), clientRequest, callTimeout), result);
+        }
+        return result;
+    }
+
+    private static Progress progress(Call call) {
+        return Objects.requireNonNull(call.request().tag(Progress.class));
+    }
+
+    static boolean isSent(Call call) {
+        return progress(call).isSent;
+    }
+
+    /** Records that the node which was to forward a request has not done so. */
+    static void markUnsent(Call call) {
+        progress(call).isSent = false;
+    }
+
+    public static HttpFailure failure(Call call, IOException cause) {
+        Progress progress = progress(call);
+        IOException reason = progress.isLate
+                ? new IOException("earlier requests had no response in time, and this one was not sent", cause)
+                : cause;
+        return new HttpFailure(reason, progress.isSent);
+    }
+
+    private void enqueue(URI node, ClientRequest clientRequest, Call call, CompletableFuture<NodeResponse> result) {
+        call.enqueue(new Callback() {
+            @Override
+            public void onFailure(Call failed, IOException cause) {
+                result.completeExceptionally(failure(call, cause));
+            }
+
+            @Override
+            public void onResponse(Call completed, Response response) {
+                try {
+                    result.complete(read(node, clientRequest, response));
+                } catch (IOException cause) {
+                    onFailure(call, cause);
+                }
+            }
+        });
+    }
+
+    /** Sends a request to the given path, and waits for the response. */
+    public NodeResponse callBlocking(URI node, ClientRequest clientRequest, String pathAndQuery, Duration callTimeout)
+            throws HttpFailure {
+        if (isClosed()) {
+            throw new HttpFailure(new IOException("the client is closed"), false);
+        }
+        Call call = prepare(request(node, pathAndQuery), clientRequest, callTimeout);
+        try {
+            return read(node, clientRequest, call.execute());
+        } catch (IOException cause) {
+            throw failure(call, cause);
+        }
+    }
+
+    private Call prepare(Request.Builder request, ClientRequest clientRequest, Duration callTimeout) {
+        clientRequest
+                .content()
+                .ifPresentOrElse(
+                        content -> request.method(
+                                content.method(), RequestBody.create(content.bytes(), TYPES.get(content.type()))),
+                        () -> request.method(clientRequest.isWrite() ? "DELETE" : "GET", null));
+        if (!clientRequest.idempotencyKey().isEmpty()) {
+            request.header("Idempotency-Key", clientRequest.idempotencyKey());
+        }
+        clientRequest.incarnation().ifPresent(own -> own.addHeaderTo(request));
+        Call call = client.newCall(request.build());
+        call.timeout().timeout(Math.max(1, callTimeout.toMillis()), TimeUnit.MILLISECONDS);
+        return call;
+    }
+
+    /**
+     * Runs a blocking task on a thread of this caller. If there is none now, the task waits for one, because the calling thread
+     * has other work. After {@link #close}, it runs on the calling thread, where its requests fail at once.
+     */
+    public void execute(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+            if (threads.isShutdown()) {
+                task.run();
+            } else {
+                Timer.OF_CLIENTS.after(THREAD_PAUSE.toNanos(), () -> execute(task));
+            }
+        }
+    }
+
+    /** Runs a task on a thread of this caller after a pause. */
+    public void later(long pauseNanos, Runnable task) {
+        Timer.OF_CLIENTS.after(pauseNanos, () -> execute(task));
+    }
+
+    /** Sets the listener of this caller, and of those that will share its connections. */
+    public void setListener(Listener listener) {
+        this.listener = listener;
+    }
+
+    /** Opens a connection for {@link StreamFrames} at {@code url}, with the credentials for {@code node}. */
+    public Upgraded upgrade(URI node, String url) throws IOException {
+        Request.Builder request = request(node, "/")
+                .tag(MemberRoutes.Destination.class, null)
+                .url(url)
+                .header("Connection", "upgrade")
+                .header("Upgrade", StreamFrames.PROTOCOL);
+        Call call = prepare(request, ClientRequest.get(url), MAX_CONNECT);
+        try (Response response = call.execute()) {
+            okio.Socket upgraded = response.socket();
+            if (upgraded == null) {
+                throw new ProtocolException("it responds with status " + response.code());
+            }
+            return new Upgraded(
+                    Objects.requireNonNull(progress(call).socket),
+                    upgraded,
+                    Optional.ofNullable(call.request().header("Authorization")));
+        }
+    }
+
+    /** Prepares a GET whose response may last for hours; the timeout is for each read. */
+    Call prepareStream(URI node, String pathAndQuery, KnownIncarnation own, Duration readTimeout) {
+        Request.Builder request = request(node, pathAndQuery).header(FORWARD, "false");
+        own.addHeaderTo(request);
+        return client.newBuilder().readTimeout(readTimeout).build().newCall(request.build());
+    }
+
+    /** Prepares the upload or download of a backup: a POST, or a GET if there is no body. Only each write has a timeout. */
+    public Call prepareTransfer(URI node, String path, @Nullable RequestBody body, Duration keepAlive) {
+        Request request = request(node, path)
+                .header(FORWARD, "false")
+                .header("Raft-Keep-Alive", String.valueOf(keepAlive.toMillis()))
+                .method(body == null ? "GET" : "POST", body)
+                .build();
+        return client.newBuilder().writeTimeout(timeout).build().newCall(request);
+    }
+
+    /** Reads and closes a response, and records its cluster incarnation. */
+    private NodeResponse read(URI node, ClientRequest clientRequest, Response response) throws IOException {
+        try (response) {
+            clientRequest.incarnation().ifPresent(own -> own.updateFrom(response));
+            incarnation().updateFrom(response);
+            return read(node, response);
+        }
+    }
+
+    /**
+     * Returns the incarnation of the versions and positions that the program has. It stays the same when another cluster
+     * responds, until that one has refused a number, so that the program knows to read again.
+     */
+    public KnownIncarnation incarnation() {
+        if (incarnation.isReplaced()) {
+            resetIncarnation();
+        }
+        return incarnation;
+    }
+
+    private synchronized void resetIncarnation() {
+        if (incarnation.isReplaced()) {
+            incarnation = new KnownIncarnation();
+        }
+    }
+
+    public NodeResponse read(URI node, Response response) throws IOException {
+        if ("close".equalsIgnoreCase(response.header("Connection"))) {
+            // The node is about to stop. A request on an idle connection to it might get no response.
+            client.connectionPool().evictAll();
+            listener.onNodeStopping(node);
+        } else if (StreamFrames.PROTOCOL.equals(response.header("Upgrade"))) {
+            listener.onStreamOffered(node);
+        }
+        byte[] body = response.body().byteStream().readNBytes(MAX_BODY_BYTES + 1);
+        if (body.length > MAX_BODY_BYTES) {
+            throw new IOException("the response has more than " + MAX_BODY_BYTES + " bytes");
+        }
+        String type = response.header("Content-Type", "");
+        if (response.code() == NodeResponse.OK && type.equals(RequestContent.BYTES)) {
+            return NodeResponse.done(node, result(response, body));
+        }
+        if (response.code() == NodeResponse.OK
+                && response.request().url().encodedPath().endsWith(GroupsResponse.PATH)) {
+            return NodeResponse.ofGroups(node, new String(body, StandardCharsets.UTF_8));
+        }
+        NodeResponse result =
+                NodeResponse.of(node, response.code(), response.header("Location", ""), type, ByteBuffer.wrap(body));
+        if (!result.isSuccess()) {
+            // Calls, watches and transfers all retry at these nodes.
+            endpoints.add(result.otherNodes());
+        }
+        return result;
+    }
+
+    /** Returns a caller for other endpoints on the same connections, which it does not close. */
+    public HttpCaller sharedBy(Endpoints endpoints) {
+        return new HttpCaller(this, endpoints);
+    }
+
+    /** Reads the response to a single command in bytes. */
+    private static CommandFrames.Done result(Response response, byte[] body) throws ProtocolException {
+        try {
+            return new CommandFrames.Done(
+                    ByteBuffer.wrap(body),
+                    Long.parseLong(response.header("X-Raft-Index", "")),
+                    Long.parseLong(response.header("X-Raft-Term", "")),
+                    "true".equals(response.header("X-Raft-Replayed")));
+        } catch (NumberFormatException unreadable) {
+            throw new ProtocolException("its response has no log index and term: " + unreadable.getMessage());
+        }
+    }
+
+    public boolean isClosed() {
+        return closed || (owner != null && owner.isClosed());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        if (owner != null) {
+            return;
+        }
+        client.dispatcher().cancelAll();
+        listener.onClose();
+        threads.shutdown();
+        client.connectionPool().evictAll();
+    }
+}

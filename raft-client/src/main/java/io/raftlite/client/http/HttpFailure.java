@@ -1,0 +1,57 @@
+package io.raftlite.client.http;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** A node could not be reached, or sent no readable response. */
+public final class HttpFailure extends IOException {
+    public static final String NO_RESPONSE = "no response in time";
+    public static final String NO_CONNECTION = "no connection in time";
+    public static final String NO_TLS = "it does not use TLS, so its address begins with http://";
+
+    /** The message of Java's exception when a server responds to a TLS handshake in plain text. */
+    private static final String PLAIN_TEXT = "Unsupported or unrecognized SSL message";
+
+    private final boolean sent;
+
+    public HttpFailure(IOException cause, boolean sent) {
+        super(reason(cause, sent), cause);
+        this.sent = sent;
+    }
+
+    private static String reason(IOException cause, boolean sent) {
+        if (cause instanceof java.net.ConnectException) {
+            return "connection refused";
+        }
+        if (cause instanceof java.net.UnknownHostException) {
+            return "no such host";
+        }
+        if (cause instanceof java.io.InterruptedIOException) {
+            return sent ? NO_RESPONSE : NO_CONNECTION;
+        }
+        if (cause instanceof javax.net.ssl.SSLException && PLAIN_TEXT.equals(cause.getMessage())) {
+            return NO_TLS;
+        }
+        if (cause instanceof SSLPeerUnverifiedException) {
+            return "its certificate does not name this host as a subjectAltName";
+        }
+        if (cause instanceof java.net.ProtocolException) {
+            return String.valueOf(cause.getMessage());
+        }
+        return sent ? "the connection broke: " + cause.getMessage() : String.valueOf(cause.getMessage());
+    }
+
+    /** Returns whether the client does not trust the node's certificate. */
+    public boolean isDistrust() {
+        return getCause() instanceof SSLPeerUnverifiedException
+                || (getCause() instanceof SSLHandshakeException refused
+                        && refused.getCause() instanceof CertificateException);
+    }
+
+    /** Returns whether any of the request may have reached the node. */
+    public boolean sent() {
+        return sent;
+    }
+}

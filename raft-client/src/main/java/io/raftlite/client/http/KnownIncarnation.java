@@ -1,0 +1,78 @@
+package io.raftlite.client.http;
+
+import java.util.Collections;
+import java.util.List;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/**
+ * The cluster incarnation that a session, a version or a position belongs to. A new cluster at the same addresses counts the
+ * same numbers again, so each request with such a number names the cluster, and a node of another one refuses it.
+ *
+ * <p>Nodes name a cluster by its disks, which may be replaced one after the other. So the name is updated from each
+ * response. It is empty before the first one, and for nodes that do not say it. Thread-safe.
+ */
+public final class KnownIncarnation {
+    /** The error code of a request for another incarnation. */
+    public static final String REPLACED = "cluster-replaced";
+
+    private static final String HEADER = "X-Raft-Life";
+
+    private volatile String disks;
+    private volatile boolean isReplaced;
+
+    public KnownIncarnation() {
+        this("");
+    }
+
+    /** @param disks the disk ids from a saved watch position */
+    public KnownIncarnation(String disks) {
+        this.disks = disks;
+    }
+
+    public boolean isKnown() {
+        return !disks.isEmpty();
+    }
+
+    public String disks() {
+        return disks;
+    }
+
+    void addHeaderTo(Request.Builder request) {
+        if (isKnown()) {
+            request.header(HEADER, disks);
+        }
+    }
+
+    /** Updates the disk ids from a response, unless another cluster sent it. */
+    void updateFrom(Response response) {
+        String now = response.header(HEADER);
+        if (response.isSuccessful() && now != null) {
+            update(now);
+        }
+    }
+
+    /** Updates the disk ids from a successful response, unless they belong to another cluster. */
+    public void update(String now) {
+        if (isSameCluster(now)) {
+            disks = now;
+        }
+    }
+
+    private boolean isSameCluster(String now) {
+        return !isKnown() || now.equals(disks) || !Collections.disjoint(split(now), split(disks));
+    }
+
+    private static List<String> split(String disks) {
+        return List.of(disks.split(" "));
+    }
+
+    /** Records that a node has refused this incarnation, because a new cluster has replaced it. */
+    public void markReplaced() {
+        isReplaced = true;
+    }
+
+    boolean isReplaced() {
+        return isReplaced;
+    }
+}

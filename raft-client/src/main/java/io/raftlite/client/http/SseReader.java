@@ -1,0 +1,91 @@
+package io.raftlite.client.http;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import okhttp3.Call;
+import okhttp3.Response;
+import okio.BufferedSource;
+import org.jspecify.annotations.Nullable;
+
+/** Reads server-sent events from a node. Only {@link #cancel} may be called by other threads than the reading one. */
+public final class SseReader implements Closeable {
+    private static final long MAX_EVENT_BYTES = 64L << 20;
+    private static final String ID = "id:";
+    private static final String DATA = "data:";
+
+    /** An event; {@code data} is empty if it has only an id. */
+    public record Event(long id, String data) {}
+
+    private final HttpCaller caller;
+    private final URI node;
+    private final KnownIncarnation incarnation;
+    private final Call call;
+    private @Nullable Response response;
+
+    /**
+     * @param incarnation the cluster incarnation of the position in the path
+     * @param readTimeout how long the node may send nothing
+     */
+    public SseReader(
+            HttpCaller caller, URI node, String pathAndQuery, KnownIncarnation incarnation, Duration readTimeout) {
+        this.caller = caller;
+        this.node = node;
+        this.incarnation = incarnation;
+        this.call = caller.prepareStream(node, pathAndQuery, incarnation, readTimeout);
+    }
+
+    /** Sends the request. Returns the response if it is not a stream of events. */
+    public Optional<NodeResponse> open() throws IOException {
+        Response received = call.execute();
+        if (received.isSuccessful()) {
+            incarnation.updateFrom(received);
+            caller.incarnation().updateFrom(received);
+            response = received;
+            return Optional.empty();
+        }
+        try (received) {
+            return Optional.of(caller.read(node, received));
+        }
+    }
+
+    /** Returns the next event; throws an exception at the end, and after the read timeout. */
+    public Event next() throws IOException {
+        BufferedSource lines = Objects.requireNonNull(response).body().source();
+        long id = -1;
+        StringBuilder data = new StringBuilder();
+        while (true) {
+            String line = lines.readUtf8LineStrict(Math.max(0, MAX_EVENT_BYTES - data.length()));
+            if (line.startsWith(ID)) {
+                id = number(line.substring(ID.length()).strip());
+            } else if (line.startsWith(DATA)) {
+                data.append(line, DATA.length(), line.length());
+            } else if (line.isEmpty() && id >= 0) {
+                return new Event(id, data.toString());
+            }
+        }
+    }
+
+    private static long number(String id) throws IOException {
+        try {
+            return Long.parseLong(id);
+        } catch (NumberFormatException notOurs) {
+            throw new IOException("an event has the id '" + id + "', which is not an index", notOurs);
+        }
+    }
+
+    public void cancel() {
+        call.cancel();
+    }
+
+    @Override
+    public void close() {
+        call.cancel();
+        if (response != null) {
+            response.close();
+        }
+    }
+}

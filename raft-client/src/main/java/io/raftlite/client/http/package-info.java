@@ -1,0 +1,19 @@
+/**
+ * Sends one request to one node, once. This package retries nothing, and knows no public type of the client.
+ *
+ * <pre>
+ *   {@link ClientRequest}      a request; {@link NodeResponse} and {@link HttpFailure} say how it has ended
+ *   {@link HttpCaller}         has the connections and the threads of a client
+ *   {@link Endpoints}          the addresses of the nodes, and which of them leads
+ *   {@link MemberRoutes}       reaches a member at its own address, or through an endpoint that forwards
+ *   {@link ClientSecurity}     certificates and tokens
+ *   {@link KnownIncarnation}   the cluster incarnation of a session or a position
+ *   {@link SseReader}          reads server-sent events
+ * </pre>
+ *
+ * <p>Internal: it may change with every version.
+ */
+@NullMarked
+package io.raftlite.client.http;
+
+import org.jspecify.annotations.NullMarked;

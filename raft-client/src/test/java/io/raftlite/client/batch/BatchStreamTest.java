@@ -1,0 +1,232 @@
+package io.raftlite.client.batch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.text.Endpoint;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The client's end of a stream. The test plays the node, byte for byte. */
+class BatchStreamTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private record Request(int number, String target) {}
+
+    private final ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final URI url = URI.create("http://localhost:" + port.getLocalPort());
+    private final HttpCaller caller = new HttpCaller(LONG, new Endpoints(List.of(url)), FakeNode.noSecurity());
+    private final BatchCaller batches = new BatchCaller(caller);
+    private final List<Socket> accepted = new ArrayList<>();
+    private Socket stream;
+
+    BatchStreamTest() throws IOException {}
+
+    @BeforeEach
+    void open() throws IOException {
+        port.setSoTimeout(60_000);
+        BatchStreams streams = batches.queues().of(url).streams();
+        streams.offered();
+        streams.openIfOffered(caller, url);
+        stream = accept("GET /api/v1/batches ");
+        write(stream, "HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: raft-lite-batches\r\n\r\n");
+        await().pollInterval(Duration.ofMillis(2)).atMost(LONG).until(() -> streams.current() != null);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        caller.close();
+        port.close();
+        for (Socket socket : accepted) {
+            socket.close();
+        }
+    }
+
+    private Socket accept(String requestLine) throws IOException {
+        Socket socket = port.accept();
+        accepted.add(socket);
+        socket.setSoTimeout(60_000);
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n") < 0) {
+            head.append((char) new DataInputStream(socket.getInputStream()).readByte());
+        }
+        assertThat(head).startsWith(requestLine);
+        return socket;
+    }
+
+    private static void write(Socket socket, String text) throws IOException {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Completes with the status of the response, or with how the command has failed. */
+    private CompletableFuture<String> send(String group, String command, Duration timeout) {
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        Attempt.Reply reply = (response, failure) -> outcome.complete(
+                response != null
+                        ? String.valueOf(response.status())
+                        : ((HttpFailure) failure).sent() ? "unknown" : "not sent");
+        batches.call(
+                Endpoint.group(url, group),
+                new Attempt(ClientRequest.command(command), true, Deadline.in(timeout), reply));
+        return outcome;
+    }
+
+    private CompletableFuture<String> send(String group) {
+        return send(group, "SET x=1", LONG);
+    }
+
+    private Request read() throws IOException {
+        DataInputStream in = new DataInputStream(stream.getInputStream());
+        int length = in.readInt();
+        Request request = new Request(in.readInt(), in.readUTF());
+        in.skipNBytes(length - Integer.BYTES - Short.BYTES - request.target.length());
+        return request;
+    }
+
+    private void respond(int number, int status) throws IOException {
+        DataOutputStream out = new DataOutputStream(stream.getOutputStream());
+        out.writeInt(12);
+        out.writeInt(number);
+        out.writeShort(status);
+        out.write(new byte[6]);
+    }
+
+    @Test
+    void responses_find_their_groups_in_any_order() throws IOException {
+        CompletableFuture<String> first = send("a");
+        Request ofA = read();
+        CompletableFuture<String> second = send("b");
+
+        respond(read().number, 502);
+        assertThat(second.join()).isEqualTo("502");
+        respond(ofA.number, 501);
+
+        assertThat(first.join()).isEqualTo("501");
+        assertThat(ofA.target).isEqualTo("/groups/a/api/v1/submit-batch");
+    }
+
+    @Test
+    void a_declined_batch_is_repeated_as_a_request_and_the_stream_stays() throws IOException {
+        CompletableFuture<String> declined = send("a");
+
+        respond(read().number, 421);
+        write(accept("POST /groups/a/api/v1/submit-batch "), "HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
+
+        assertThat(declined.join()).isEqualTo("403");
+        var unused = send("b");
+        assertThat(read().target).startsWith("/groups/b/");
+    }
+
+    @Test
+    void a_broken_stream_leaves_the_outcome_of_its_batches_unknown_and_later_ones_are_requests() throws IOException {
+        CompletableFuture<String> sent = send("a");
+        read();
+        var unused = send("a");
+
+        stream.close();
+
+        assertThat(sent.join()).isEqualTo("unknown");
+        accept("POST /groups/a/");
+    }
+
+    @Test
+    void a_timeout_ends_the_stream_only_after_the_other_batches_have_their_responses() throws IOException {
+        CompletableFuture<String> longTimeout = send("a");
+        Request ofLongTimeout = read();
+        CompletableFuture<String> hasty = send("b", "SET x=1", Duration.ofSeconds(1));
+        Request ofHasty = read();
+
+        assertThat(hasty.join()).isEqualTo("unknown");
+        respond(ofHasty.number, 500);
+        respond(ofLongTimeout.number, 501);
+
+        assertThat(longTimeout.join()).isEqualTo("501");
+        assertThat(stream.getInputStream().read()).isEqualTo(-1);
+    }
+
+    @Test
+    void a_command_behind_a_batch_without_a_response_fails_unsent_and_the_batch_still_times_out() throws IOException {
+        Duration timeout = Duration.ofSeconds(2);
+        CompletableFuture<String> sent = send("a", "SET x=1", timeout);
+        CompletableFuture<String> waiting = send("a", "SET x=2", Duration.ofMillis(1_100));
+
+        assertThat(waiting.join()).isEqualTo("not sent");
+        assertThat(sent.join()).isEqualTo("unknown");
+    }
+
+    @Test
+    void closing_also_ends_a_stream_that_another_one_has_replaced() throws IOException {
+        CompletableFuture<String> sent = send("a", "SET x=1", Duration.ofMinutes(20));
+        read();
+        Socket replaced = stream;
+        batches.queues().onNodeStopping(url);
+        open();
+
+        caller.close();
+
+        assertThat(replaced.getInputStream().read()).isEqualTo(-1);
+        assertThat(sent.join()).isEqualTo("unknown");
+    }
+
+    @Test
+    void a_response_to_no_batch_ends_the_stream() throws IOException {
+        CompletableFuture<String> sent = send("a");
+
+        respond(read().number + 1, 200);
+
+        assertThat(sent.join()).isEqualTo("unknown");
+    }
+
+    @Test
+    void a_node_that_reads_nothing_blocks_no_caller_and_closing_fails_all_commands() {
+        String large = "SET x=" + "v".repeat(150_000);
+        List<CompletableFuture<String>> outcomes = new ArrayList<>();
+        for (int group = 0; group < 100; group++) {
+            outcomes.add(send("g" + group, large, Duration.ofMinutes(20)));
+        }
+
+        caller.close();
+
+        assertThat(outcomes).extracting(CompletableFuture::join).isSubsetOf("unknown", "not sent");
+    }
+
+    @Test
+    void a_callback_that_waits_for_another_command_gets_its_result() throws IOException {
+        CompletableFuture<String> inner = send("a").thenApply(first -> send("a").join());
+
+        respond(read().number, 501);
+        respond(read().number, 502);
+
+        assertThat(inner.join()).isEqualTo("502");
+    }
+
+    @Test
+    void an_interrupted_caller_does_not_break_the_stream() throws IOException {
+        Thread.currentThread().interrupt();
+        CompletableFuture<String> sent = send("a");
+        assertThat(Thread.interrupted()).isTrue();
+
+        respond(read().number, 501);
+
+        assertThat(sent.join()).isEqualTo("501");
+    }
+}
