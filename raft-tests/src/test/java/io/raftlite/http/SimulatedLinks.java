@@ -77,7 +77,7 @@ public final class SimulatedLinks {
     /** Accepts a connection that another node has opened. */
     public Events accept(String path, Socket socket) {
         InboundLink link = Lane.ofPath(path)
-                .map(lane -> links.accept(lane, new Accepted(socket)))
+                .map(lane -> links.inbound().accept(lane, new Accepted(socket)))
                 .orElse(null);
         return new Events() {
             @Override

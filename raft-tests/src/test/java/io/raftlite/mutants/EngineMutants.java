@@ -103,7 +103,7 @@ final class EngineMutants {
                 inEngine(
                         "admission ignores the disk of the sender",
                         "http/AdmissionCheck.java",
-                        "peer == null ? WireHeaders.UNBOUND : peer.peering().incarnation()",
+                        "peer == null ? WireHeaders.UNBOUND : peer.incarnation()",
                         "WireHeaders.UNBOUND",
                         "incarnations"),
                 inEngine(

@@ -79,7 +79,7 @@ final class AddressResolver {
      * this version does not support is ignored: later versions may have other kinds.
      */
     synchronized boolean announced(URI address) {
-        if (!address.equals(announced) && Peering.isSupported(address)) {
+        if (!address.equals(announced) && PeerAddresses.isSupported(address)) {
             announced = address;
             isAnnouncementNew = true;
         }

@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /** Checks the headers of a peer's request: the receiver, the cluster, and the sender's identity. A refusal says what to fix. */
 final class AdmissionCheck {
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(AdmissionCheck.class);
 
     private final LocalHandshake self;
-    private final Identity identity;
-    private final Security security;
-    private final Supplier<Map<NodeId, Peer>> peers;
+
+    private final TlsPolicy tls;
+    private final Supplier<Map<NodeId, ? extends KnownPeer>> peers;
     private final MemberCertificates certificates;
     private final boolean isForMembers;
     private final AtomicBoolean isWarned = new AtomicBoolean();
@@ -38,24 +38,24 @@ final class AdmissionCheck {
      */
     AdmissionCheck(
             LocalHandshake self,
-            Security security,
-            Supplier<Map<NodeId, Peer>> peers,
+            TlsPolicy tls,
+            Supplier<Map<NodeId, ? extends KnownPeer>> peers,
             Predicate<String> isNode,
             boolean isForMembers) {
         this.self = self;
-        this.identity = self.identity();
-        this.security = security;
+
+        this.tls = tls;
         this.peers = peers;
-        this.certificates = new MemberCertificates(identity, security, peers, isNode);
+        this.certificates = new MemberCertificates(self, tls, peers, isNode);
         // Without TLS a sender cannot prove its identity, so a check of its membership would be useless.
-        this.isForMembers = isForMembers && security.encryption() == Security.Encryption.REQUIRED;
+        this.isForMembers = isForMembers && tls.isRequired();
     }
 
     /** Returns the headers of this node for the response to a request. */
     WireHeaders identity(WireHeaders request) {
         Envelope in = request.envelope();
         Envelope response =
-                new Envelope(in.cluster(), in.to(), in.from(), identity.incarnation(), in.session(), in.nonce());
+                new Envelope(in.cluster(), in.to(), in.from(), self.incarnation(), in.session(), in.nonce());
         return self.headers(response, WireHeaders.UNBOUND);
     }
 
@@ -87,7 +87,7 @@ final class AdmissionCheck {
      */
     Optional<Refusal> refusal(@Nullable SSLSession sender, WireHeaders headers) {
         reportIfCalledWiped(sender, headers);
-        return MemberCertificates.refusal(security, sender)
+        return MemberCertificates.refusal(tls, sender)
                 .or(() -> refusal(headers)
                         .map(wrong ->
                                 certificates.isOfNonMember(sender) ? wrong.forNonMember() : reported(headers, wrong)))
@@ -108,9 +108,9 @@ final class AdmissionCheck {
         Handshake other = headers.handshake();
         if (own.isCalledWipedBy(other)
                 && (other.logId() != own.logId() || other.configurationIndex() > own.configurationIndex())
-                && envelope.to().equals(identity.self())
-                && envelope.cluster().equals(identity.cluster())
-                && MemberCertificates.refusal(security, sender).isEmpty()
+                && envelope.to().equals(self.id())
+                && envelope.cluster().equals(self.cluster())
+                && MemberCertificates.refusal(tls, sender).isEmpty()
                 && certificates.refusal(sender, headers).isEmpty()) {
             headers.address().ifPresent(address -> self.calledWiped(envelope.from(), address));
         }
@@ -123,21 +123,21 @@ final class AdmissionCheck {
         }
         // The address is checked before the cluster, because the cluster's id depends on the addresses: correcting the
         // address corrects both.
-        if (!envelope.to().equals(identity.self())) {
-            return Optional.of(Refusal.misdirected(envelope.to(), identity.self()));
+        if (!envelope.to().equals(self.id())) {
+            return Optional.of(Refusal.misdirected(envelope.to(), self.id()));
         }
-        if (!envelope.cluster().equals(identity.cluster())) {
+        if (!envelope.cluster().equals(self.cluster())) {
             return Optional.of(
                     self.isWithoutBackup(envelope.cluster())
-                            ? Refusal.noBackup(envelope.from(), identity.self())
-                            : Refusal.foreignCluster(envelope.cluster(), identity.cluster()));
+                            ? Refusal.noBackup(envelope.from(), self.id())
+                            : Refusal.foreignCluster(envelope.cluster(), self.cluster()));
         }
-        if (envelope.from().equals(identity.self())) {
-            return Optional.of(Refusal.sameId(identity.self()));
+        if (envelope.from().equals(self.id())) {
+            return Optional.of(Refusal.sameId(self.id()));
         }
-        Optional<Peer> peer = peer(headers);
+        Optional<KnownPeer> peer = peer(headers);
         return switch (verdict(headers)) {
-            case OTHER_LOG -> Optional.of(Refusal.otherLog(envelope.from(), identity.self()));
+            case OTHER_LOG -> Optional.of(Refusal.otherLog(envelope.from(), self.id()));
             case RECEIVER_WIPED -> Optional.of(selfWiped(headers.toIncarnation()));
             case SENDER_WIPED ->
                 Optional.of(Refusal.wiped(envelope.from(), boundIncarnation(headers), envelope.incarnation()));
@@ -152,10 +152,10 @@ final class AdmissionCheck {
      * operators, so the first node that uses a name keeps it, and the other's requests and responses are refused.
      */
     Optional<Refusal> refusalOfName(NodeId from, String name) {
-        if (name.equals(identity.name())) {
-            return Optional.of(Refusal.sameName(name, identity.self(), from));
+        if (name.equals(self.name())) {
+            return Optional.of(Refusal.sameName(name, self.id(), from));
         }
-        for (Peer peer : peers.get().values()) {
+        for (KnownPeer peer : peers.get().values()) {
             if (!name.isEmpty() && name.equals(peer.name()) && !from.equals(peer.id())) {
                 return Optional.of(Refusal.sameName(name, peer.id(), from));
             }
@@ -176,11 +176,11 @@ final class AdmissionCheck {
     }
 
     private long boundIncarnation(WireHeaders headers) {
-        Peer peer = peers.get().get(headers.envelope().from());
-        return peer == null ? WireHeaders.UNBOUND : peer.peering().incarnation();
+        KnownPeer peer = peers.get().get(headers.envelope().from());
+        return peer == null ? WireHeaders.UNBOUND : peer.incarnation();
     }
 
-    private Optional<Peer> peer(WireHeaders headers) {
+    private Optional<KnownPeer> peer(WireHeaders headers) {
         return Optional.ofNullable(peers.get().get(headers.envelope().from()));
     }
 
@@ -196,7 +196,7 @@ final class AdmissionCheck {
     }
 
     private Refusal selfWiped(long toIncarnation) {
-        Refusal refusal = Refusal.wiped(identity.self(), toIncarnation, identity.incarnation());
+        Refusal refusal = Refusal.wiped(self.id(), toIncarnation, self.incarnation());
         // A node that knows no peers yet sends nothing, so it would not learn of the refusal otherwise.
         if (!isWarned.getAndSet(true)) {
             logger.warn("refuses what its peers send reason=\"{}\"", refusal.message());

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
@@ -36,6 +37,8 @@ public final class BodyReader {
     /** At most this many times the bytes received so far are allocated in advance for a declared length. */
     private static final int PREALLOCATION_FACTOR = 8;
 
+    private static final int MAX_PEER_SECONDS = 10;
+
     private final HttpServerExchange exchange;
     private final int maxBytes;
     private final ByteBudget.Share share;
@@ -52,6 +55,34 @@ public final class BodyReader {
         this.maxBytes = maxBytes;
         this.share = share;
         this.sink = sink;
+    }
+
+    /**
+     * Passes the body of a peer's request to {@code next}, or refuses the request. Its memory is released at the end of the
+     * exchange at the latest.
+     */
+    static void readOrRefuse(
+            HttpServerExchange exchange, int maxBytes, ByteBudget.Share memory, Consumer<byte[]> next) {
+        // This class limits the size and sends an error; Undertow's own limit would close the connection instead.
+        exchange.setMaxEntitySize(-1);
+        Responder.atEnd(exchange, memory::close);
+        Sink sink = new Sink() {
+            @Override
+            public void body(byte[] body) {
+                next.accept(body);
+            }
+
+            @Override
+            public void tooLarge() {
+                Responder.refuse(exchange, Refusal.tooLarge(maxBytes));
+            }
+
+            @Override
+            public void overloaded() {
+                Responder.refuse(exchange, Refusal.noMemory());
+            }
+        };
+        new BodyReader(exchange, maxBytes, memory, sink).read(MAX_PEER_SECONDS);
     }
 
     /** Starts to read; call it from the exchange's handler. The sink is called once, now or later. */

@@ -28,14 +28,24 @@ final class BootstrapGuard implements Consumer<Message> {
         COMMITTED
     }
 
+    /** Another member, as the guard sees it. */
+    interface Member {
+        NodeId id();
+
+        PeerLog log();
+
+        /** Asks the member for its headers, which show its log. */
+        void probe();
+    }
+
     private record Key(NodeId sender, Class<?> kind) {}
 
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(BootstrapGuard.class);
     private static final long NOT_EMPTY = -1;
 
     private final String self;
     private final Consumer<Message> inbox;
-    private final Supplier<Map<NodeId, Peer>> peers;
+    private final Supplier<Map<NodeId, ? extends Member>> peers;
 
     /** The pre-votes that wait for the responses of other members: a request and a grant of each member at most. */
     private final Map<Key, Message> held = new LinkedHashMap<>();
@@ -45,7 +55,7 @@ final class BootstrapGuard implements Consumer<Message> {
 
     private boolean isWarned;
 
-    BootstrapGuard(String self, Consumer<Message> inbox, Supplier<Map<NodeId, Peer>> peers) {
+    BootstrapGuard(String self, Consumer<Message> inbox, Supplier<Map<NodeId, ? extends Member>> peers) {
         this.self = self;
         this.inbox = inbox;
         this.peers = peers;
@@ -77,7 +87,7 @@ final class BootstrapGuard implements Consumer<Message> {
             // This node may have sent nothing yet, or may never ask for votes itself.
             peers.get().values().stream()
                     .filter(peer -> peer.log() != PeerLog.NONE)
-                    .forEach(peer -> peer.sender().probe());
+                    .forEach(Member::probe);
             return passes;
         }
         return true;
@@ -106,7 +116,7 @@ final class BootstrapGuard implements Consumer<Message> {
     }
 
     private synchronized boolean isFounded() {
-        List<NodeId> withData = with(PeerLog.COMMITTED).stream().map(Peer::id).toList();
+        List<NodeId> withData = with(PeerLog.COMMITTED);
         if (!withData.isEmpty() && !isWarned) {
             isWarned = true;
             logger.warn(
@@ -120,7 +130,10 @@ final class BootstrapGuard implements Consumer<Message> {
         return !withData.isEmpty();
     }
 
-    private List<Peer> with(PeerLog log) {
-        return peers.get().values().stream().filter(peer -> peer.log() == log).toList();
+    private List<NodeId> with(PeerLog log) {
+        return peers.get().values().stream()
+                .filter(peer -> peer.log() == log)
+                .map(Member::id)
+                .toList();
     }
 }

@@ -11,8 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Receives the calls of peers, on links or as {@code POST} {@value #PATH}; made by {@link HttpTransport#callHandler}. A call
@@ -42,17 +40,7 @@ public final class CallHandler implements HttpHandler {
         this.results = results;
     }
 
-    /** Returns why the sender on a channel may not call; the checks are those of a request. */
-    Optional<Refusal> refusal(@Nullable SSLSession sender, WireHeaders headers) {
-        return admission.refusal(sender, headers);
-    }
-
-    /**
-     * Starts a call that came on a link, or returns why it is refused.
-     *
-     * @param frame is valid only during this call
-     * @param respond gets the result, and a callback that releases its memory once it is sent
-     */
+    /** Starts a call that came on a link; see {@link InboundChannels.CallSink}. */
     Optional<Refusal> take(NodeId from, ByteBuffer frame, BiConsumer<ByteBuffer, Runnable> respond) {
         int size = frame.remaining();
         if (size > MAX_BODY_BYTES) {
@@ -94,7 +82,7 @@ public final class CallHandler implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) {
         Responder.admit(exchange, Methods.POST, admission)
-                .ifPresent(headers -> Responder.readBody(
+                .ifPresent(headers -> BodyReader.readOrRefuse(
                         exchange,
                         MAX_BODY_BYTES,
                         bodies.open(),

@@ -6,7 +6,7 @@ import io.undertow.server.HttpServerExchange;
 /** Refuses unencrypted requests to a node that accepts only TLS, with an error message that says so. */
 public final class EncryptedOnly implements HttpHandler {
     /** The error code of its responses. */
-    public static final String CODE = "not-encrypted";
+    public static final String CODE = Refusal.NOT_ENCRYPTED;
 
     @Override
     public void handleRequest(HttpServerExchange exchange) {

@@ -1,7 +1,6 @@
 package io.raftlite.http;
 
 import io.raftlite.http.codec.MalformedException;
-import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -29,6 +28,9 @@ record Failure(Kind kind, String reason, @Nullable Refusal refusal) {
         CANCELED
     }
 
+    /** The status with which a link has begun. */
+    private static final int SWITCHING_PROTOCOLS = 101;
+
     static final Failure CANCELED = new Failure(Kind.CANCELED, "this node ended it", null);
     static final Failure CLOSED = broken("it ended the stream");
     static final Failure SILENT = new Failure(Kind.TIMEOUT, "it does not respond any more", null);
@@ -43,7 +45,7 @@ record Failure(Kind kind, String reason, @Nullable Refusal refusal) {
 
     /** Returns the failure for a malformed frame from the peer. */
     static Failure of(MalformedException cause) {
-        return of(Refusal.notANode(StatusCodes.SWITCHING_PROTOCOLS, "its response is malformed: " + cause.reason()));
+        return of(Refusal.notANode(SWITCHING_PROTOCOLS, "its response is malformed: " + cause.reason()));
     }
 
     static Failure of(IOException cause, boolean isCanceled) {

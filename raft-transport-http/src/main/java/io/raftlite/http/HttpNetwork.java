@@ -91,7 +91,7 @@ final class HttpNetwork implements Network, AutoCloseable {
 
     @Override
     public Outgoing connect(URI node, Lane lane, Listener listener) {
-        Request.Builder request = Peering.request(node, lane.linkPath());
+        Request.Builder request = PeerRequests.request(node, lane.linkPath());
         WireHeaders.writeName(name, request::header);
         LinkSocket socket = new LinkSocket(unpooled, request, listener);
         threads.execute(socket::run);
@@ -103,7 +103,7 @@ final class HttpNetwork implements Network, AutoCloseable {
         Call call = unpooled.newBuilder()
                 .dispatcher(http.dispatcher())
                 .build()
-                .newCall(Peering.request(address, CallHandler.PATH)
+                .newCall(PeerRequests.request(address, CallHandler.PATH)
                         .header("Connection", "close")
                         .build());
         return CompletableFuture.supplyAsync(() -> isAccepted(call), threads);
@@ -115,7 +115,7 @@ final class HttpNetwork implements Network, AutoCloseable {
      */
     private static boolean isAccepted(Call call) {
         try (Response response = call.execute()) {
-            return ProblemJson.read(response).isFromNode();
+            return PeerRequests.refusal(response).isFromNode();
         } catch (IOException failure) {
             return false;
         }

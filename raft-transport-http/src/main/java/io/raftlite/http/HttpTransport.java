@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -102,24 +101,28 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private HttpTransport(
             Identity identity, Map<NodeId, Peering> members, Wire wire, Links links, boolean ownsLinks, String group) {
         this.identity = identity;
-        this.self = new LocalHandshake(identity, 1 + ThreadLocalRandom.current().nextLong(1L << 52));
+        this.self = new LocalHandshake(identity.cluster(), identity.self(), identity.name(), identity.incarnation());
         this.budgets = group.isEmpty() ? links.budgets() : links.budgets().part();
         this.links = links;
         this.ownsLinks = ownsLinks;
         this.group = group;
-        this.leader =
-                new LeaderMonitor(links, id -> isClosed ? Optional.empty() : address(id), id -> inbox.unreachable(id));
+        this.leader = new LeaderMonitor(
+                links.network(),
+                links.timeouts(),
+                links.probes(),
+                id -> isClosed ? Optional.empty() : address(id),
+                id -> inbox.unreachable(id));
         this.guard = new BootstrapGuard(identity.name(), this::receive, this::members);
-        this.channels = new InboundChannels(self, admission(false), this::members, this::inbox);
+        GroupInbox toInbox = new CurrentInbox();
+        this.channels = new InboundChannels(self, admission(false), this::members, toInbox);
         this.exchanges = new PendingJsonRequests(self, links.timeouts());
         this.shared = new Peer.Shared(
                 self,
                 channels.admission(),
-                this::inbox,
+                toInbox,
                 guard,
-                links,
-                wire,
-                group.isEmpty(),
+                new PeerSender.Settings(
+                        links.outbound(), links.httpNetwork().http(), wire == Wire.JSON, group.isEmpty()),
                 copied::complete,
                 leader::failed,
                 () -> mayLog.getAsBoolean());
@@ -143,11 +146,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
             Map<NodeId, Peer> now = new TreeMap<>();
             members.forEach((id, peering) -> {
                 if (!id.equals(identity.self())) {
+                    Destination destination = new Destination(peering.address(), peering.incarnation());
                     Peer known = before.get(id);
                     if (known != null) {
-                        known.update(peering);
+                        known.update(destination);
                     }
-                    now.put(id, known != null ? known : newPeer(id, peering));
+                    now.put(id, known != null ? known : newPeer(id, destination));
                 }
             });
             before.forEach((id, peer) -> {
@@ -260,11 +264,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
         self.onCalledWiped(listener);
     }
 
-    private Peer newPeer(NodeId id, Peering peering) {
+    private Peer newPeer(NodeId id, Destination destination) {
         if (!group.isEmpty()) {
             links.addNode(id);
         }
-        Peer peer = new Peer(id, peering, shared);
+        Peer peer = new Peer(id, destination, shared);
         provideAddress(peer);
         return peer;
     }
@@ -279,8 +283,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
             throw new IllegalStateException("this transport has an inbox already");
         }
         this.inbox = inbox;
-        links.serve(group, channels);
-        return new PeerHandler(this, channels, exchanges, budgets.messages());
+        links.inbound().serve(group, channels);
+        return new PeerHandler(links.handler(), channels, exchanges, budgets.messages(), () -> isClosed);
     }
 
     /**
@@ -311,8 +315,9 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * @param results the memory budget for results
      */
     public CallHandler callHandler(Callee callee, ByteBudget results) {
-        CallHandler handler = new CallHandler(callee, admission(true), budgets.calls(), results);
-        channels.serve(handler);
+        AdmissionCheck callers = admission(true);
+        CallHandler handler = new CallHandler(callee, callers, budgets.calls(), results);
+        channels.serve(callers, handler::take);
         return handler;
     }
 
@@ -324,7 +329,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * @param inFlight cancels the calls to a former leader that does not respond
      */
     public PeerCalls calls(Duration timeout, ByteBudget results, LeaderCalls inFlight) {
-        return new PeerCalls(this, self, timeout, results, inFlight);
+        return new PeerCalls(links, self, this::peer, leader::failed, timeout, results, inFlight);
     }
 
     /**
@@ -338,7 +343,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     private AdmissionCheck admission(boolean isForMembers) {
         return new AdmissionCheck(
-                self, links.security(), this::members, id -> !group.isEmpty() && links.isNode(id), isForMembers);
+                self,
+                links.security().policy(),
+                this::members,
+                id -> !group.isEmpty() && links.isNode(id),
+                isForMembers);
     }
 
     @Override
@@ -358,12 +367,23 @@ public final class HttpTransport implements Transport, AutoCloseable {
 
     /** Returns what is known of each peer, sorted by id. */
     public List<PeerStatus> peers() {
-        return peers.values().stream().map(Peer::status).toList();
+        return peers.values().stream().map(HttpTransport::statusOf).toList();
     }
 
     /** Returns what is known about one peer; empty if it is none. */
     public Optional<PeerStatus> status(NodeId id) {
-        return peer(id).map(Peer::status);
+        return peer(id).map(HttpTransport::statusOf);
+    }
+
+    private static PeerStatus statusOf(Peer peer) {
+        PeerHealth.Report health = peer.health().report();
+        return new PeerStatus(
+                peer.id(),
+                health.url(),
+                health.name(),
+                health.reachable(),
+                health.lastRefusal(),
+                peer.isUpgradeRefused());
     }
 
     /**
@@ -392,7 +412,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         if (!group.isEmpty()) {
             // A node without groups stays registered, and refuses with "stopping": "no such group" would make its peers
             // try JSON.
-            links.remove(group, channels);
+            links.inbound().remove(group, channels);
         }
         synchronized (membership) {
             peers.values().forEach(peer -> peer.sender().close());
@@ -408,33 +428,34 @@ public final class HttpTransport implements Transport, AutoCloseable {
         }
     }
 
-    Links links() {
-        return links;
-    }
-
-    Inbox inbox() {
-        return inbox;
-    }
-
     private void receive(Message ofMember) {
         leader.received(ofMember);
         inbox.receive(ofMember);
-    }
-
-    /** Records that a call to a peer has failed. */
-    void failed(NodeId peer) {
-        leader.failed(peer);
-    }
-
-    boolean isClosed() {
-        return isClosed;
     }
 
     Map<NodeId, Peer> members() {
         return peers;
     }
 
-    Optional<Peer> peer(NodeId id) {
+    private Optional<Peer> peer(NodeId id) {
         return Optional.ofNullable(peers.get(id));
+    }
+
+    /** Passes events to the inbox, which is set after the parts of the transport were created. */
+    private final class CurrentInbox implements GroupInbox {
+        @Override
+        public void receive(Message message) {
+            inbox.receive(message);
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            inbox.disconnected(peer);
+        }
+
+        @Override
+        public void silent(NodeId peer) {
+            inbox.silent(peer);
+        }
     }
 }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * The receiving end of a channel: the requests of one peer to one group, on a link. One thread at a time reads them; any
  * thread may respond.
  */
-final class InboundChannel {
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+final class InboundChannel implements InboundLink.Channel {
+    private static final Logger logger = LoggerFactory.getLogger(InboundChannel.class);
 
     private final InboundLink link;
     private final long number;
@@ -50,8 +50,14 @@ final class InboundChannel {
         return link.lane();
     }
 
+    @Override
+    public void start() {
+        group.add(this);
+    }
+
     /** Receives a request. A sender that is no longer admitted gets the reason when it opens its next channel. */
-    void receive(Frame frame, long now) {
+    @Override
+    public void receive(Frame frame, long now) {
         try {
             Message request = frames.read(frame);
             if ((!recheck.isDue(now) || isAdmitted()) && verdict.allows(request)) {
@@ -73,37 +79,33 @@ final class InboundChannel {
         return true;
     }
 
-    /** Starts a call, or returns why it is refused. */
-    Optional<Refusal> call(long call, ByteBuffer body, long now) {
-        CallHandler calls = group.calls();
+    @Override
+    public Optional<Refusal> call(long call, ByteBuffer body, long now) {
+        InboundChannels.Calls calls = group.calls();
         if (calls == null) {
             return Optional.of(Refusal.stopping());
         }
         Optional<Refusal> refusal =
-                recheckOfCalls.isDue(now) ? calls.refusal(link.session(), headers) : Optional.empty();
+                recheckOfCalls.isDue(now) ? calls.admission().refusal(link.session(), headers) : Optional.empty();
         if (refusal.isPresent()) {
             // The check used the headers that opened this channel. Those of a new channel may be admitted.
             end(false);
             return refusal;
         }
-        return calls.take(sender(), body, (result, release) -> link.send(call, result, release));
+        return calls.sink().take(sender(), body, (result, release) -> link.send(call, result, release));
     }
 
     void send(Message response) {
         link.send(number, response);
     }
 
-    /** Called when the sender's node has been silent for an election timeout. */
-    void silent() {
+    @Override
+    public void silent() {
         group.silent(sender());
     }
 
-    /**
-     * Ends the channel; nothing happens if it has ended already.
-     *
-     * @param isDisconnect whether to report to the group that the sender has disconnected
-     */
-    void end(boolean isDisconnect) {
+    @Override
+    public void end(boolean isDisconnect) {
         group.remove(this, isDisconnect);
         link.close(number, this);
     }

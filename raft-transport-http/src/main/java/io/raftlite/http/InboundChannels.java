@@ -4,35 +4,52 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The channels that other nodes have opened to one group; its responses go back on them. Thread-safe. */
-final class InboundChannels {
+final class InboundChannels implements InboundLink.Group {
+    /** Executes the calls that come on channels. */
+    @FunctionalInterface
+    interface CallSink {
+        /**
+         * Starts a call, or returns why it is refused.
+         *
+         * @param frame is valid only during this call
+         * @param respond gets the result, and a callback that releases its memory once it is sent
+         */
+        Optional<Refusal> take(NodeId from, ByteBuffer frame, BiConsumer<ByteBuffer, Runnable> respond);
+    }
+
+    /** Who may call this group, and what executes the calls. */
+    record Calls(AdmissionCheck admission, CallSink sink) {}
+
     /** The maximum number of non-members with channels: nodes that join, or were removed. */
     private static final int MAX_NON_MEMBERS = 64;
 
     private final LocalHandshake self;
     private final AdmissionCheck admission;
     private final Supplier<Map<NodeId, Peer>> peers;
-    private final Supplier<Inbox> inbox;
+    private final GroupInbox inbox;
     private final Map<NodeId, InboundChannel> control = new ConcurrentHashMap<>();
     private final Map<NodeId, InboundChannel> bulk = new ConcurrentHashMap<>();
 
     /** The addresses that non-members have announced, the latest last. A joining node knows its leader by nothing else. */
     private final Map<NodeId, URI> announced = new LinkedHashMap<>();
 
-    private volatile @Nullable CallHandler calls;
+    private volatile @Nullable Calls calls;
     private volatile boolean isClosed;
 
     InboundChannels(
-            LocalHandshake self, AdmissionCheck admission, Supplier<Map<NodeId, Peer>> peers, Supplier<Inbox> inbox) {
+            LocalHandshake self, AdmissionCheck admission, Supplier<Map<NodeId, Peer>> peers, GroupInbox inbox) {
         this.self = self;
         this.admission = admission;
         this.peers = peers;
@@ -48,16 +65,18 @@ final class InboundChannels {
     }
 
     @Nullable
-    CallHandler calls() {
+    Calls calls() {
         return calls;
     }
 
-    void serve(CallHandler handler) {
-        calls = handler;
+    /** Takes calls from now on, of the senders that {@code callers} admits. */
+    void serve(AdmissionCheck callers, CallSink sink) {
+        calls = new Calls(callers, sink);
     }
 
-    /** Reads the headers that open a channel. If they are not accepted, {@code refuse} gets the reason. */
-    Optional<WireHeaders> admit(WireHeaders.Lookup lookup, @Nullable SSLSession sender, Consumer<Refusal> refuse) {
+    @Override
+    public Optional<WireHeaders> admit(
+            WireHeaders.Lookup lookup, @Nullable SSLSession sender, Consumer<Refusal> refuse) {
         Optional<WireHeaders> headers = admission.admit(lookup, sender, refuse);
         if (headers.isEmpty()
                 || (!isClosed && hasCapacity(headers.get().envelope().from()))) {
@@ -65,6 +84,21 @@ final class InboundChannels {
         }
         refuse.accept(isClosed ? Refusal.stopping() : Refusal.tooManyNonMembers());
         return Optional.empty();
+    }
+
+    @Override
+    public WireHeaders identity(WireHeaders request) {
+        return admission.identity(request);
+    }
+
+    @Override
+    public InboundLink.Channel channel(InboundLink link, long number, WireHeaders headers) {
+        return new InboundChannel(link, number, this, headers);
+    }
+
+    /** Returns the member with an id; empty if there is none. */
+    Optional<Peer> peer(NodeId id) {
+        return Optional.ofNullable(peers.get().get(id));
     }
 
     private boolean hasCapacity(NodeId from) {
@@ -82,9 +116,9 @@ final class InboundChannels {
             return peer.onRequest(headers);
         }
         headers.address()
-                .filter(Peering::isSupported)
+                .filter(PeerAddresses::isSupported)
                 .ifPresent(address -> announce(headers.envelope().from(), address));
-        return inbox.get()::receive;
+        return inbox::receive;
     }
 
     private void announce(NodeId sender, URI address) {
@@ -128,19 +162,23 @@ final class InboundChannels {
                 && isDisconnect
                 && channel.lane() == Lane.CONTROL
                 && peers.get().containsKey(from)) {
-            inbox.get().disconnected(from);
+            inbox.disconnected(from);
         }
     }
 
     void silent(NodeId sender) {
         if (peers.get().containsKey(sender)) {
-            inbox.get().silent(sender);
+            inbox.silent(sender);
         }
     }
 
-    /** Returns whether the heartbeats and votes of a sender come on a channel. */
-    boolean hasControl(NodeId sender) {
-        return control.containsKey(sender);
+    /** Called when a connection that has carried JSON requests of a member was closed. */
+    void jsonConnectionClosed(NodeId sender, Object connection) {
+        // A peer that has changed to a link closes these connections, but is alive.
+        if (peer(sender).filter(peer -> peer.connections().closed(connection)).isPresent()
+                && !control.containsKey(sender)) {
+            inbox.disconnected(sender);
+        }
     }
 
     /** Sends a response on the channel of its request, if that is still there. */

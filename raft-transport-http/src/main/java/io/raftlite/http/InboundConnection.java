@@ -34,7 +34,7 @@ final class InboundConnection implements Network.Incoming {
     private static final ThreadLocal<ByteBuffer> BUFFERS =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(READ_BYTES));
 
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(InboundConnection.class);
 
     private final StreamConnection connection;
     private final @Nullable SSLSession session;

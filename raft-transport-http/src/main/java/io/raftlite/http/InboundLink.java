@@ -9,13 +9,14 @@ import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.LinkReader;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.WireHeaders;
-import io.undertow.util.StatusCodes;
+import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,17 +36,54 @@ final class InboundLink {
     private static final int MAX_NAME_CHARS = 64;
 
     private static final int MAX_WAITING_BYTES = 1 << 20;
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(InboundLink.class);
+
+    /** A group of this node, to which other nodes open channels. */
+    interface Group {
+        /** Reads the headers that open a channel. If they are not accepted, {@code refuse} gets the reason. */
+        Optional<WireHeaders> admit(WireHeaders.Lookup lookup, @Nullable SSLSession sender, Consumer<Refusal> refuse);
+
+        /** Returns the headers with which the group accepts a channel. */
+        WireHeaders identity(WireHeaders request);
+
+        /** Creates the channel of an admitted sender. */
+        Channel channel(InboundLink link, long number, WireHeaders headers);
+    }
+
+    /** A group's end of a channel. */
+    interface Channel {
+        /** Called when the link knows the channel, and before any frame. */
+        void start();
+
+        /** Receives a request. */
+        void receive(Frame frame, long now);
+
+        /** Starts a call, or returns why it is refused. */
+        Optional<Refusal> call(long call, ByteBuffer body, long now);
+
+        /** Called when the sender's node has been silent for an election timeout. */
+        void silent();
+
+        /**
+         * Ends the channel; nothing happens if it has ended already.
+         *
+         * @param isDisconnect whether to report to the group that the sender has disconnected
+         */
+        void end(boolean isDisconnect);
+    }
 
     /** The unsent bytes of a call's result, and the callback that releases their memory. */
     private record Result(long call, ByteBuffer bytes, Runnable release) {}
 
-    private final Links links;
+    private final Network network;
+    private final Timeouts timeouts;
+    private final Map<String, Group> groups;
+    private final Consumer<InboundLink> onEnd;
     private final Lane lane;
     private final Network.Incoming connection;
     private final LinkReader frames = new LinkReader(this::take);
     private final Runnable flush = this::flush;
-    private final Map<Long, InboundChannel> channels = new ConcurrentHashMap<>();
+    private final Map<Long, Channel> channels = new ConcurrentHashMap<>();
 
     /** The groups that do not run here, with the channel that was refused last. */
     private final Map<String, Long> awaited = new ConcurrentHashMap<>();
@@ -73,8 +111,18 @@ final class InboundLink {
 
     private volatile boolean isEnded;
 
-    InboundLink(Links links, Lane lane, Network.Incoming connection) {
-        this.links = links;
+    /** @param groups a view of the groups that run here, by name */
+    InboundLink(
+            Lane lane,
+            Network.Incoming connection,
+            Network network,
+            Timeouts timeouts,
+            Map<String, Group> groups,
+            Consumer<InboundLink> onEnd) {
+        this.network = network;
+        this.timeouts = timeouts;
+        this.groups = groups;
+        this.onEnd = onEnd;
         this.lane = lane;
         this.connection = connection;
     }
@@ -95,7 +143,7 @@ final class InboundLink {
 
     void read(ByteBuffer bytes) throws MalformedException {
         isActive = true;
-        readNanos = links.network().nanoTime();
+        readNanos = network.nanoTime();
         frames.read(bytes);
         if (hasResponses) {
             hasResponses = false;
@@ -110,7 +158,7 @@ final class InboundLink {
         }
         long number = frame.number();
         // Null also if the channel was ended here, and the sender does not know yet.
-        InboundChannel channel = channels.get(number);
+        Channel channel = channels.get(number);
         switch (frame.kind()) {
             case MESSAGE -> {
                 if (channel != null) {
@@ -139,33 +187,33 @@ final class InboundLink {
         if (awaited.size() < MAX_AWAITED && name.length() <= MAX_NAME_CHARS) {
             awaited.put(name, number);
         }
-        InboundChannels group = links.group(name);
+        Group group = groups.get(name);
         if (group == null) {
-            refuse(LinkFrame.REFUSE, number, Refusal.noGroup(name, links.group("") != null));
+            refuse(LinkFrame.REFUSE, number, Refusal.noGroup(name, groups.containsKey("")));
             return;
         }
         awaited.remove(name);
         Optional<WireHeaders> headers =
                 group.admit(lookup, session(), refusal -> refuse(LinkFrame.REFUSE, number, refusal));
         if (headers.isPresent()) {
-            WireHeaders own = group.admission().identity(headers.get());
+            WireHeaders own = group.identity(headers.get());
             respond(LinkFrame.ACCEPT, number, new HeaderLines().add(own).bytes());
             add(number, group, headers.get());
         }
     }
 
     /** Adds a channel whose sender is admitted. */
-    private void add(long number, InboundChannels group, WireHeaders headers) {
-        InboundChannel channel = new InboundChannel(this, number, group, headers);
+    private void add(long number, Group group, WireHeaders headers) {
+        Channel channel = group.channel(this, number, headers);
         frames.allowLargeFrames();
         channels.put(number, channel);
-        group.add(channel);
+        channel.start();
         if (isEnded) {
             channel.end(false);
         }
     }
 
-    private void call(@Nullable InboundChannel channel, ByteBuffer content) throws MalformedException {
+    private void call(@Nullable Channel channel, ByteBuffer content) throws MalformedException {
         if (content.remaining() < Long.BYTES || content.getLong(content.position()) >>> LinkFrame.NUMBER_BITS != 0) {
             throw new MalformedException("a call must begin with its number, which has 56 bits");
         }
@@ -176,7 +224,7 @@ final class InboundLink {
     }
 
     private void refuse(LinkFrame kind, long number, Refusal refusal) {
-        if (refusal.status() == StatusCodes.FORBIDDEN && !isWarned) {
+        if (refusal.status() == HttpURLConnection.HTTP_FORBIDDEN && !isWarned) {
             // Once for each link: thousands of groups may refuse the same certificate.
             isWarned = true;
             logger.warn("[ACCESS] refuses {}: {}", connection, refusal.message());
@@ -209,7 +257,7 @@ final class InboundLink {
     }
 
     /** Ends a channel, unless the other node has ended it. */
-    void close(long number, InboundChannel channel) {
+    void close(long number, Channel channel) {
         if (channels.remove(number, channel)) {
             append(LinkFrame.CLOSE, number);
             flush();
@@ -272,21 +320,21 @@ final class InboundLink {
      * count: the socket is read first, and a late check counts as one period.
      */
     void checkLater() {
-        boolean isMonitored = lane == Lane.CONTROL && links.group("") == null;
-        long periodNanos = links.timeouts().checkNanos(isMonitored);
+        boolean isMonitored = lane == Lane.CONTROL && !groups.containsKey("");
+        long periodNanos = timeouts.checkNanos(isMonitored);
         Runnable check = () -> {
             silentNanos = isActive ? 0 : silentNanos + periodNanos;
             isActive = false;
-            if (isMonitored && links.timeouts().isFirstSilent(silentNanos, periodNanos)) {
+            if (isMonitored && timeouts.isFirstSilent(silentNanos, periodNanos)) {
                 channels.values().forEach(channel -> Timer.runSafely(channel::silent));
             }
-            if (silentNanos >= links.timeouts().inboundIdle().toNanos()) {
+            if (silentNanos >= timeouts.inboundIdle().toNanos()) {
                 end(false);
             } else if (!isEnded) {
                 checkLater();
             }
         };
-        links.network().after(periodNanos, () -> connection.afterReading(check));
+        network.after(periodNanos, () -> connection.afterReading(check));
     }
 
     /** Ends the connection and all channels. May be called again. */
@@ -304,7 +352,7 @@ final class InboundLink {
             results.forEach(result -> result.release.run());
             results.clear();
         }
-        links.ended(this);
+        onEnd.accept(this);
         connection.close();
         channels.values().forEach(channel -> Timer.runSafely(() -> channel.end(isDisconnect)));
     }

@@ -65,8 +65,8 @@ final class JsonSender {
     private final Network network;
     private final Timeouts timeouts;
     private final LocalHandshake self;
-    private final Supplier<Peering> peering;
-    private final Peer peer;
+    private final Supplier<Destination> destination;
+    private final PeerListener peer;
     private final OkHttpClient client;
     private final BackOff backOff = new BackOff();
     private final Map<Class<?>, Queue> queues = new LinkedHashMap<>();
@@ -74,15 +74,19 @@ final class JsonSender {
     private boolean isDelayed;
     private boolean isClosed;
 
-    JsonSender(Links links, LocalHandshake self, Supplier<Peering> peering, Peer peer) {
-        this.network = links.network();
-        this.timeouts = links.timeouts();
+    JsonSender(
+            Network network,
+            Timeouts timeouts,
+            OkHttpClient http,
+            LocalHandshake self,
+            Supplier<Destination> destination,
+            PeerListener peer) {
+        this.network = network;
+        this.timeouts = timeouts;
         this.self = self;
-        this.peering = peering;
+        this.destination = destination;
         this.peer = peer;
-        this.client = links.httpNetwork()
-                .http()
-                .newBuilder()
+        this.client = http.newBuilder()
                 .dispatcher(new Dispatcher())
                 .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, IDLE_SECONDS, TimeUnit.SECONDS))
                 .build();
@@ -182,7 +186,7 @@ final class JsonSender {
         if (!isProbing.getAndSet(true)) {
             start(() -> {
                 try {
-                    execute(LinkSocket.upgrade(request(PROBE_PATH, hello)), hello, null);
+                    execute(PeerRequests.upgrade(request(PROBE_PATH, hello)), hello, null);
                 } finally {
                     isProbing.set(false);
                 }
@@ -191,8 +195,8 @@ final class JsonSender {
     }
 
     private Request.Builder request(String path, Envelope envelope) {
-        Peering to = peering.get();
-        return Peering.request(to.address(), path, self.headers(envelope, to.incarnation()));
+        Destination to = destination.get();
+        return PeerRequests.request(to.address(), path, self.headers(envelope, to.incarnation()));
     }
 
     /** @param message null for a probe */
@@ -204,7 +208,7 @@ final class JsonSender {
                         (message == null ? timeouts.outboundIdle() : timeouts.of(message)).toNanos(),
                         TimeUnit.NANOSECONDS);
         try (Response response = call.execute()) {
-            LinkSocket.release(response);
+            PeerRequests.release(response);
             responded(envelope, message, response, startedNanos);
         } catch (IOException cause) {
             Failure failure = Failure.of(cause, call.isCanceled());
@@ -230,7 +234,7 @@ final class JsonSender {
             return;
         }
         if (status != (request == null ? StatusCodes.SWITCHING_PROTOCOLS : StatusCodes.OK)) {
-            peer.failed(Failure.of(ProblemJson.read(response)), startedNanos);
+            peer.failed(Failure.of(PeerRequests.refusal(response)), startedNanos);
             return;
         }
         try {

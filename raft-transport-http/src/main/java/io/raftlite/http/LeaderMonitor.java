@@ -16,7 +16,9 @@ final class LeaderMonitor {
     /** The number of reports after the last sign of a fault: enough for the other followers to finish their probes. */
     private static final int REPORTS = 12;
 
-    private final Links links;
+    private final Network network;
+    private final Timeouts timeouts;
+    private final PortProbes probes;
     private final Function<NodeId, Optional<URI>> addresses;
     private final Consumer<NodeId> unreachable;
 
@@ -27,8 +29,15 @@ final class LeaderMonitor {
     private int reportsLeft;
 
     /** @param addresses returns the address of a peer; empty if it is none, or if the transport is closed */
-    LeaderMonitor(Links links, Function<NodeId, Optional<URI>> addresses, Consumer<NodeId> unreachable) {
-        this.links = links;
+    LeaderMonitor(
+            Network network,
+            Timeouts timeouts,
+            PortProbes probes,
+            Function<NodeId, Optional<URI>> addresses,
+            Consumer<NodeId> unreachable) {
+        this.network = network;
+        this.timeouts = timeouts;
+        this.probes = probes;
         this.addresses = addresses;
         this.unreachable = unreachable;
     }
@@ -48,7 +57,7 @@ final class LeaderMonitor {
             return;
         }
         if (suspect.isNone()) {
-            links.network().after(0, this::check);
+            network.after(0, this::check);
         }
         suspect = peer;
         reportsLeft = REPORTS;
@@ -61,12 +70,12 @@ final class LeaderMonitor {
         if (address.isEmpty() || !peer.equals(leader) || reportsLeft == 0) {
             return;
         }
-        PortProbes.Verdict verdict = links.probes().check(address.get());
+        PortProbes.Verdict verdict = probes.check(address.get());
         if (verdict == PortProbes.Verdict.REACHABLE) {
             return;
         }
         suspect = peer;
-        links.network().after(links.timeouts().election().toNanos() / 2, this::check);
+        network.after(timeouts.election().toNanos() / 2, this::check);
         if (verdict == PortProbes.Verdict.UNREACHABLE) {
             reportsLeft--;
             unreachable.accept(peer);

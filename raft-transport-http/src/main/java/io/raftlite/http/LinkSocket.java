@@ -16,7 +16,6 @@ import okhttp3.Response;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.xnio.IoUtils;
 
 /** The socket of an {@link OutboundLink}: an HTTP/1.1 request that is upgraded. Senders write to it on their own threads. */
 final class LinkSocket extends EventListener implements Network.Outgoing {
@@ -25,7 +24,7 @@ final class LinkSocket extends EventListener implements Network.Outgoing {
     /** The most unacknowledged bytes that a sender writes on its own thread. A quarter of the socket's buffer limits them too. */
     private static final int MAX_WINDOW_BYTES = 256 << 10;
 
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(LinkSocket.class);
 
     private final Network.Listener listener;
     private final Call call;
@@ -35,21 +34,7 @@ final class LinkSocket extends EventListener implements Network.Outgoing {
 
     LinkSocket(OkHttpClient client, Request.Builder request, Network.Listener listener) {
         this.listener = listener;
-        this.call = client.newBuilder().eventListener(this).build().newCall(upgrade(request));
-    }
-
-    static Request upgrade(Request.Builder request) {
-        return request.header("Connection", "upgrade")
-                .header("Upgrade", InboundConnection.PROTOCOL)
-                .build();
-    }
-
-    /** Gives the connection of an upgraded response back to OkHttp, which closes it. */
-    static void release(Response response) {
-        okio.Socket upgraded = response.socket();
-        if (upgraded != null) {
-            IoUtils.safeClose(upgraded.getSink(), upgraded.getSource());
-        }
+        this.call = client.newBuilder().eventListener(this).build().newCall(PeerRequests.upgrade(request));
     }
 
     @Override
@@ -61,7 +46,7 @@ final class LinkSocket extends EventListener implements Network.Outgoing {
     void run() {
         try (Response response = call.execute()) {
             if (response.socket() == null) {
-                close(Failure.of(ProblemJson.read(response)));
+                close(Failure.of(PeerRequests.refusal(response)));
             } else {
                 read(response);
             }
@@ -91,7 +76,7 @@ final class LinkSocket extends EventListener implements Network.Outgoing {
         } catch (MalformedException e) {
             close(Failure.of(e));
         } finally {
-            release(upgraded);
+            PeerRequests.release(upgraded);
         }
     }
 

@@ -6,6 +6,7 @@ import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
@@ -14,8 +15,11 @@ import java.util.function.BiConsumer;
  * log, its newest configuration, and the kinds of frames that it reads.
  */
 final class LocalHandshake {
-    private final Identity identity;
-    private final long run;
+    private final String cluster;
+    private final NodeId id;
+    private final String name;
+    private final long incarnation;
+    private final long run = 1 + ThreadLocalRandom.current().nextLong(1L << 52);
     private volatile Optional<URI> address = Optional.empty();
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
@@ -25,22 +29,36 @@ final class LocalHandshake {
     private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
     private final AtomicLong version = new AtomicLong();
 
-    LocalHandshake(Identity identity, long run) {
-        this.identity = identity;
-        this.run = run;
+    LocalHandshake(String cluster, NodeId id, String name, long incarnation) {
+        this.cluster = cluster;
+        this.id = id;
+        this.name = name;
+        this.incarnation = incarnation;
     }
 
-    Identity identity() {
-        return identity;
+    String cluster() {
+        return cluster;
     }
 
-    void clusterWithoutBackup(String cluster) {
-        clusterWithoutBackup = Optional.of(cluster);
+    NodeId id() {
+        return id;
+    }
+
+    String name() {
+        return name;
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    void clusterWithoutBackup(String other) {
+        clusterWithoutBackup = Optional.of(other);
     }
 
     /** Returns whether a cluster differs from this node's only in that it has not started from a backup. */
-    boolean isWithoutBackup(String cluster) {
-        return clusterWithoutBackup.filter(cluster::equals).isPresent();
+    boolean isWithoutBackup(String other) {
+        return clusterWithoutBackup.filter(other::equals).isPresent();
     }
 
     void setAddress(URI url) {
@@ -68,9 +86,9 @@ final class LocalHandshake {
     }
 
     /** Sets the committed id of this node's log, and its first index, which matters only while there is no such id. */
-    void log(long id, long first) {
-        if (id != logId || (id == 0 && first != firstIndex)) {
-            logId = id;
+    void log(long committedId, long first) {
+        if (committedId != logId || (committedId == 0 && first != firstIndex)) {
+            logId = committedId;
             firstIndex = first;
             changed();
         }
@@ -96,12 +114,12 @@ final class LocalHandshake {
 
     /** Returns the envelope of a request that is not a Raft message, such as a call. */
     Envelope envelope(NodeId to, long nonce) {
-        return new Envelope(identity.cluster(), identity.self(), to, identity.incarnation(), 0, nonce);
+        return new Envelope(cluster, id, to, incarnation, 0, nonce);
     }
 
     /** Returns this node's handshake for a peer that it knows with this incarnation. */
     Handshake handshake(long peerIncarnation) {
-        return new Handshake(identity.incarnation(), peerIncarnation, logId, configuration);
+        return new Handshake(incarnation, peerIncarnation, logId, configuration);
     }
 
     /** Judges the requests of a sender that this node knows with this incarnation. */
@@ -119,7 +137,7 @@ final class LocalHandshake {
         Handshake sent = envelope.handshake().orElseGet(() -> handshake(toIncarnation));
         return new WireHeaders(
                 envelope,
-                identity.name(),
+                name,
                 WireHeaders.PROTOCOL_VERSION,
                 run,
                 sent.peerIncarnation(),

@@ -22,6 +22,8 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import okhttp3.ConnectionSpec;
+import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,18 +46,24 @@ final class MemberCertificates {
      * OkHttp's hostname verifier. It comes from a client without TLS, because others load all of Java's trusted
      * certificates, which is slow.
      */
-    private static final HostnameVerifier HOSTS = PlainHttp.client().build().hostnameVerifier();
+    private static final HostnameVerifier HOSTS = new OkHttpClient.Builder()
+            .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+            .build()
+            .hostnameVerifier();
 
-    private final Identity identity;
-    private final Security security;
-    private final Supplier<Map<NodeId, Peer>> peers;
+    private final LocalHandshake self;
+    private final TlsPolicy tls;
+    private final Supplier<Map<NodeId, ? extends KnownPeer>> peers;
     private final Predicate<String> isNode;
 
     /** @param isNode returns whether a name is the id of a node that this port knows, in whichever group */
     MemberCertificates(
-            Identity identity, Security security, Supplier<Map<NodeId, Peer>> peers, Predicate<String> isNode) {
-        this.identity = identity;
-        this.security = security;
+            LocalHandshake self,
+            TlsPolicy tls,
+            Supplier<Map<NodeId, ? extends KnownPeer>> peers,
+            Predicate<String> isNode) {
+        this.self = self;
+        this.tls = tls;
         this.peers = peers;
         this.isNode = isNode;
     }
@@ -67,12 +75,12 @@ final class MemberCertificates {
     }
 
     /** Returns why the sender of a request cannot be a member at all; empty if it may be one. */
-    static Optional<Refusal> refusal(Security security, @Nullable SSLSession sender) {
-        return refusal(security, sender, (certificate, session) -> {
+    static Optional<Refusal> refusal(TlsPolicy tls, @Nullable SSLSession sender) {
+        return refusal(tls, sender, (certificate, session) -> {
             if (!isForServers(certificate)) {
                 return Optional.of(subject(certificate) + " is only for clients");
             }
-            return security.isForMembers(names(certificate))
+            return tls.isForMembers(names(certificate))
                     ? Optional.empty()
                     : Optional.of(subject(certificate) + " has no name in --tls-members");
         });
@@ -80,10 +88,10 @@ final class MemberCertificates {
 
     /** Returns whether the certificate of a sender names neither a known member nor the host of one. */
     boolean isOfNonMember(@Nullable SSLSession sender) {
-        return refusal(security, sender, (certificate, session) -> {
+        return refusal(tls, sender, (certificate, session) -> {
                     boolean isOfMember = other(names(certificate), NodeId.NONE).isPresent()
                             || peers.get().values().stream()
-                                    .flatMap(peer -> peer.resolver().assigned().stream())
+                                    .flatMap(peer -> peer.assignedAddresses().stream())
                                     .anyMatch(url -> HOSTS.verify(host(url), session));
                     return isOfMember ? Optional.empty() : Optional.of("a non-member");
                 })
@@ -92,16 +100,14 @@ final class MemberCertificates {
 
     /** Returns why the sender of a request is refused as the member that it claims to be; empty if it is accepted. */
     Optional<Refusal> refusal(@Nullable SSLSession sender, WireHeaders headers) {
-        return refusal(security, sender, (certificate, session) -> refusal(certificate, session, headers));
+        return refusal(tls, sender, (certificate, session) -> refusal(certificate, session, headers));
     }
 
-    private static Optional<Refusal> refusal(Security security, @Nullable SSLSession sender, Check check) {
+    private static Optional<Refusal> refusal(TlsPolicy tls, @Nullable SSLSession sender, Check check) {
         if (sender == null) {
-            return security.encryption() == Security.Encryption.REQUIRED
-                    ? Optional.of(Refusal.notEncrypted())
-                    : Optional.empty();
+            return tls.isRequired() ? Optional.of(Refusal.notEncrypted()) : Optional.empty();
         }
-        if (security.encryption() == Security.Encryption.NONE) {
+        if (!tls.isOffered()) {
             return Optional.empty();
         }
         try {
@@ -120,7 +126,7 @@ final class MemberCertificates {
         String subject = subject(certificate);
         NodeId from = headers.envelope().from();
         Set<String> names = names(certificate);
-        Peer member = peers.get().get(from);
+        KnownPeer member = peers.get().get(from);
         if (member != null && (names.contains(from.value()) || names.contains(member.name()))) {
             return Optional.empty();
         }
@@ -129,8 +135,8 @@ final class MemberCertificates {
             return Optional.of(subject + " is that of member " + other.get() + ", not of " + from);
         }
         List<URI> addresses = member == null
-                ? headers.address().filter(Peering::isSupported).stream().toList()
-                : member.resolver().assigned();
+                ? headers.address().filter(PeerAddresses::isSupported).stream().toList()
+                : member.assignedAddresses();
         // An id may be a host name, which the certificates of all nodes on that host have.
         Optional<String> node = names.stream()
                 .filter(isNode)
@@ -178,13 +184,13 @@ final class MemberCertificates {
 
     /** Returns a member other than {@code from} with one of these names. */
     private Optional<NodeId> other(Set<String> names, NodeId from) {
-        if (names.contains(identity.self().value()) || names.contains(identity.name())) {
-            return Optional.of(identity.self());
+        if (names.contains(self.id().value()) || names.contains(self.name())) {
+            return Optional.of(self.id());
         }
         return peers.get().values().stream()
                 .filter(peer -> !peer.id().equals(from))
                 .filter(peer -> names.contains(peer.id().value()) || names.contains(peer.name()))
-                .map(Peer::id)
+                .map(KnownPeer::id)
                 .findFirst();
     }
 

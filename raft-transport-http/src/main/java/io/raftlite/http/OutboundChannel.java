@@ -32,6 +32,15 @@ final class OutboundChannel {
      */
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The other way to a peer, for the time in which no link gets through to it. */
+    interface Fallback {
+        /** Returns whether requests go the other way after this failure. If so, it takes over the unsent ones. */
+        boolean takesOver(Failure failure, List<Message> unsent);
+
+        /** Called when the peer has accepted a channel. */
+        void stopFallback();
+    }
+
     private enum State {
         IDLE,
         OPENING,
@@ -54,13 +63,14 @@ final class OutboundChannel {
     }
 
     private final OutboundLink link;
-    private final PeerSender sender;
+    private final Envelope hello;
+    private final Fallback fallback;
     private final LocalHandshake self;
-    private final Peer peer;
+    private final PeerListener peer;
     private final BackOff refusals = new BackOff(FIRST_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
     private final SendQueue waiting = new SendQueue();
-    private final ArrayDeque<PeerCall> calls = new ArrayDeque<>(0);
-    private Peering peering;
+    private final ArrayDeque<OutboundCall> calls = new ArrayDeque<>(0);
+    private Destination destination;
     private State state = State.IDLE;
     private long number;
     private long startedNanos;
@@ -81,11 +91,19 @@ final class OutboundChannel {
 
     private boolean isClosed;
 
-    OutboundChannel(OutboundLink link, PeerSender sender, LocalHandshake self, Peering peering, Peer peer) {
+    /** @param hello the envelope that opens the channel */
+    OutboundChannel(
+            OutboundLink link,
+            LocalHandshake self,
+            Envelope hello,
+            Destination destination,
+            PeerListener peer,
+            Fallback fallback) {
         this.link = link;
-        this.sender = sender;
+        this.hello = hello;
+        this.fallback = fallback;
         this.self = self;
-        this.peering = peering;
+        this.destination = destination;
         this.peer = peer;
     }
 
@@ -130,13 +148,13 @@ final class OutboundChannel {
     }
 
     /** Sends a call as soon as possible, and returns false if the peer cannot take it now. */
-    boolean send(PeerCall call) {
+    boolean send(OutboundCall call) {
         synchronized (link) {
             if (isClosed || isBackedOff()) {
                 return false;
             }
             // Calls that have ended while they waited would pile up behind a write that blocks.
-            calls.removeIf(PeerCall::isOver);
+            calls.removeIf(OutboundCall::isOver);
             calls.add(call);
             schedule();
         }
@@ -203,17 +221,18 @@ final class OutboundChannel {
             state = State.OPENING;
             startedNanos = link.network().nanoTime();
             isProbing = false;
-            WireHeaders headers = self.headers(hello(), peering.incarnation());
+            WireHeaders headers = self.headers(nextHello(), destination.incarnation());
             announced = headers.handshake();
-            HeaderLines lines =
-                    new HeaderLines().add(HeaderLines.GROUP, peering.group()).add(headers);
+            HeaderLines lines = new HeaderLines()
+                    .add(HeaderLines.GROUP, destination.group())
+                    .add(headers);
             buffer.write(LinkFrame.OPEN, number, lines.bytes());
         }
     }
 
     /** Returns the envelope that opens this channel, with the handshake of the next request. */
-    private Envelope hello() {
-        Envelope hello = sender.hello();
+    private Envelope nextHello() {
+
         return waiting.isEmpty()
                 ? hello
                 : waiting.first().envelope().handshake().map(hello::with).orElse(hello);
@@ -227,7 +246,7 @@ final class OutboundChannel {
         }
         link.addWaitingBytes(waiting.bytes() - before);
         while (!calls.isEmpty() && buffer.sizeBytes() < end) {
-            PeerCall call = calls.remove();
+            OutboundCall call = calls.remove();
             if (call.begin()) {
                 ByteBuffer id = ByteBuffer.allocate(Long.BYTES).putLong(0, link.register(call));
                 buffer.write(LinkFrame.CALL, number, id, call.body());
@@ -241,8 +260,7 @@ final class OutboundChannel {
         try {
             switch (frame.kind()) {
                 case MESSAGE -> responded(frame, now);
-                case ACCEPT ->
-                    accepted(channelId, WireHeaders.readResponse(sender.hello(), HeaderLines.read(frame.content())));
+                case ACCEPT -> accepted(channelId, WireHeaders.readResponse(hello, HeaderLines.read(frame.content())));
                 case REFUSE -> ended(channelId, Failure.of(ProblemJson.read(frame.content())), false);
                 case CLOSE -> ended(channelId, Failure.CLOSED, false);
                 case STARTED -> change(refusals::end);
@@ -276,7 +294,7 @@ final class OutboundChannel {
             receiver = new Receiver(headers);
             since = startedNanos;
         }
-        sender.stopJson();
+        fallback.stopFallback();
         peer.accepted(headers, since);
         synchronized (link) {
             if (number == channelId) {
@@ -332,11 +350,11 @@ final class OutboundChannel {
     /** Returns the callback that notifies the group of a failure; run it without the lock. */
     private Runnable report(Failure failure, long since, boolean dropsWaiting) {
         List<Message> messages = dropsWaiting ? takeMessages() : List.of();
-        List<PeerCall> unsent = dropsWaiting ? takeCalls() : List.of();
+        List<OutboundCall> unsent = dropsWaiting ? takeCalls() : List.of();
         isProbing &= !dropsWaiting;
         boolean isUsed = !isClosed;
         return () -> {
-            if (isUsed && !sender.fallsBack(failure, messages)) {
+            if (isUsed && !fallback.takesOver(failure, messages)) {
                 peer.failed(failure, since);
             }
             unsent.forEach(call -> call.fail(failure.reason()));
@@ -349,13 +367,13 @@ final class OutboundChannel {
     }
 
     /** Updates the incarnation that the peer must have; its address stays. Reopens the channel if it leads to another one. */
-    void update(Peering other) {
+    void update(Destination other) {
         change(() -> {
             Receiver to = receiver;
             boolean isSameMember = to == null
-                    ? peering.equals(other)
+                    ? destination.equals(other)
                     : other.admits(to.headers.envelope().incarnation());
-            peering = other;
+            destination = other;
             refusals.end();
             if (!isSameMember) {
                 reset();
@@ -388,7 +406,7 @@ final class OutboundChannel {
      */
     List<Message> close() {
         List<Message> rest;
-        List<PeerCall> unsent;
+        List<OutboundCall> unsent;
         synchronized (link) {
             FrameWriter buffer = link.buffer();
             if (state == State.OPEN && buffer != null && link.lane() == Lane.CONTROL) {
@@ -410,8 +428,8 @@ final class OutboundChannel {
         return waiting.removeAll();
     }
 
-    private List<PeerCall> takeCalls() {
-        List<PeerCall> all = List.copyOf(calls);
+    private List<OutboundCall> takeCalls() {
+        List<OutboundCall> all = List.copyOf(calls);
         calls.clear();
         return all;
     }

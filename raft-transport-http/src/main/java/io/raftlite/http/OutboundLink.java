@@ -49,7 +49,7 @@ final class OutboundLink {
      */
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(OutboundLink.class);
 
     private final URI node;
     private final Lane lane;
@@ -65,7 +65,7 @@ final class OutboundLink {
     private final Map<Long, OutboundChannel> channels = new ConcurrentHashMap<>();
 
     /** The calls in flight. They outlive their channel: a call may remove or move the member that executes it. */
-    private final Map<Long, PeerCall> calls = new ConcurrentHashMap<>();
+    private final Map<Long, OutboundCall> calls = new ConcurrentHashMap<>();
 
     /** The channels that have something to write, in round-robin order. */
     private final ArrayDeque<OutboundChannel> ready = new ArrayDeque<>();
@@ -140,7 +140,7 @@ final class OutboundLink {
     }
 
     /** Returns a number for a call that is about to be written. */
-    long register(PeerCall call) {
+    long register(OutboundCall call) {
         long number = ++lastNumber;
         calls.put(number, call);
         call.onEnd(() -> calls.remove(number));
@@ -381,7 +381,7 @@ final class OutboundLink {
                 case OPEN, CALL ->
                     throw new MalformedException("a frame " + kind + " comes only from the node that calls");
                 case RESULT_PART, RESULT, CALL_REFUSED -> {
-                    PeerCall call = calls.get(frame.number());
+                    OutboundCall call = calls.get(frame.number());
                     if (call != null) {
                         call.read(kind, frame.content());
                     }

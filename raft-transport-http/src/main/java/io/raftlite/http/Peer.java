@@ -5,14 +5,14 @@ import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** This node's state for one other member: its address, its health, and the sender of requests to it. */
-final class Peer {
+final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Member {
     /** The minimum interval between checks of another address that a peer has announced. */
     private static final long PROBE_NANOS = 1_000_000_000;
 
@@ -25,7 +25,7 @@ final class Peer {
     private final Connections connections = new Connections();
     private final AddressResolver resolver;
     private final DuplicateDetector duplicates = new DuplicateDetector();
-    private volatile Peering peering;
+    private volatile Destination destination;
     private volatile BootstrapGuard.PeerLog log = BootstrapGuard.PeerLog.UNKNOWN;
     private volatile long probedNanos;
 
@@ -39,33 +39,32 @@ final class Peer {
     record Shared(
             LocalHandshake self,
             AdmissionCheck admission,
-            Supplier<Inbox> inbox,
+            GroupInbox inbox,
             BootstrapGuard guard,
-            Links links,
-            Wire wire,
-            boolean isPlain,
+            PeerSender.Settings sending,
             Consumer<String> copied,
             Consumer<NodeId> failed,
             BooleanSupplier mayLog) {}
 
-    Peer(NodeId id, Peering peering, Shared shared) {
+    Peer(NodeId id, Destination destination, Shared shared) {
         this.id = id;
         this.self = shared.self();
         this.shared = shared;
-        this.network = shared.links().network();
+        this.network = shared.sending().links().network();
         this.probedNanos = network.nanoTime() - PROBE_NANOS;
-        this.peering = peering;
-        this.resolver = new AddressResolver(peering.address(), network.nanoTime());
-        this.health = new PeerHealth(self.identity().name(), id, peering.address(), shared.mayLog());
-        this.sender = new PeerSender(this, shared);
+        this.destination = destination;
+        this.resolver = new AddressResolver(destination.address(), network.nanoTime());
+        this.health = new PeerHealth(self.name(), id, destination.address(), shared.mayLog());
+        this.sender = new PeerSender(id, destination, self, shared.sending(), this);
     }
 
-    NodeId id() {
+    @Override
+    public NodeId id() {
         return id;
     }
 
-    /** Returns the peer's display name; empty if it is unknown. */
-    String name() {
+    @Override
+    public String name() {
         return health.name();
     }
 
@@ -73,8 +72,9 @@ final class Peer {
         return health;
     }
 
-    PeerStatus status() {
-        return health.status(sender.isUpgradeRefused() && health.isHeard());
+    /** Returns whether requests go as JSON although the peer is a node, which shows a proxy that upgrades no connections. */
+    boolean isUpgradeRefused() {
+        return sender.isUpgradeRefused() && health.isHeard();
     }
 
     AddressResolver resolver() {
@@ -89,16 +89,28 @@ final class Peer {
         return sender;
     }
 
-    Peering peering() {
-        return peering;
+    @Override
+    public long incarnation() {
+        return destination.incarnation();
     }
 
-    BootstrapGuard.PeerLog log() {
+    @Override
+    public List<URI> assignedAddresses() {
+        return resolver.assigned();
+    }
+
+    @Override
+    public void probe() {
+        sender.probe();
+    }
+
+    @Override
+    public BootstrapGuard.PeerLog log() {
         return log;
     }
 
-    /** Records that a request of this peer was refused. */
-    void requestRefused(Refusal refusal) {
+    @Override
+    public void requestRefused(Refusal refusal) {
         health.requestRefused(refusal, network.nanoTime());
     }
 
@@ -108,15 +120,15 @@ final class Peer {
     }
 
     /** Sets the peer's address and the incarnation that it must have. Not thread-safe. */
-    void update(Peering other) {
-        if (other.equals(peering)) {
+    void update(Destination other) {
+        if (other.equals(destination)) {
             return;
         }
         boolean hasMoved;
         synchronized (resolver) {
-            peering = other;
+            destination = other;
             hasMoved = resolver.configured(other.address(), network.nanoTime());
-            sender.update(new Peering(resolver.current(), other.incarnation()));
+            sender.update(new Destination(resolver.current(), other.incarnation()));
         }
         if (hasMoved) {
             health.moved(other.address());
@@ -131,7 +143,7 @@ final class Peer {
             if (!resolver.failed(startedNanos, network.nanoTime(), isTimeout)) {
                 return;
             }
-            sender.update(new Peering(resolver.current(), peering.incarnation()));
+            sender.update(new Destination(resolver.current(), destination.incarnation()));
         }
         if (resolver.takeNewAnnouncement()) {
             sender.endBackoff();
@@ -150,7 +162,7 @@ final class Peer {
             synchronized (resolver) {
                 // Read the clock again: requests that began since {@code now} went to the other address.
                 if (resolver.switchToConfigured(network.nanoTime())) {
-                    sender.update(new Peering(resolver.current(), peering.incarnation()));
+                    sender.update(new Destination(resolver.current(), destination.incarnation()));
                 }
             }
             sender.probe();
@@ -181,17 +193,13 @@ final class Peer {
         return isNew;
     }
 
-    /** Returns why this run of the peer's process is refused; empty if it is accepted. */
-    Optional<Refusal> refusal(WireHeaders headers) {
+    @Override
+    public Optional<Refusal> refusal(WireHeaders headers) {
         return duplicates.isCopy(headers) ? Optional.of(Refusal.copied(id, address())) : Optional.empty();
     }
 
-    /**
-     * Records that the peer is reachable and accepts our messages. Several network threads may report outcomes at a time.
-     *
-     * @param startedNanos when the request or the channel was started
-     */
-    void accepted(WireHeaders headers, long startedNanos) {
+    @Override
+    public void accepted(WireHeaders headers, long startedNanos) {
         if (isAdmitted(headers)) {
             long now = network.nanoTime();
             long committed = resolver.usedConfigured(startedNanos)
@@ -224,8 +232,8 @@ final class Peer {
         }
     }
 
-    /** Records a response of the node with these headers, and returns whether its responses may be received. */
-    boolean onResponse(WireHeaders headers) {
+    @Override
+    public boolean onResponse(WireHeaders headers) {
         boolean isAdmitted = isAdmitted(headers);
         if (isAdmitted) {
             long now = network.nanoTime();
@@ -236,13 +244,14 @@ final class Peer {
         return isAdmitted;
     }
 
-    void receive(Message response) {
+    @Override
+    public void receive(Message response) {
         shared.guard.accept(response);
     }
 
-    /** Called when the peer's node has been silent for an election timeout. */
-    void silent() {
-        shared.inbox.get().silent(id);
+    @Override
+    public void silent() {
+        shared.inbox.silent(id);
     }
 
     private boolean isAdmitted(WireHeaders headers) {
@@ -251,7 +260,7 @@ final class Peer {
             return false;
         }
         long incarnation = headers.envelope().incarnation();
-        Peering expected = peering;
+        Destination expected = destination;
         if (!expected.admits(incarnation)) {
             responseRefused(Refusal.wiped(id, expected.incarnation(), incarnation));
             return false;
@@ -262,8 +271,8 @@ final class Peer {
         return refusal.isEmpty();
     }
 
-    /** Records that the peer has accepted a message, and had no response to it. */
-    void acceptedWithoutResponse() {
+    @Override
+    public void acceptedWithoutResponse() {
         health.accepted(network.nanoTime());
         sender.endBackoff();
     }
@@ -288,15 +297,15 @@ final class Peer {
         sender.endBackoff();
     }
 
-    /** Records that a request, or a whole channel, was refused or lost. */
-    void failed(Failure failure, long startedNanos) {
+    @Override
+    public void failed(Failure failure, long startedNanos) {
         Refusal refusal = failure.refusal();
         if (refusal != null) {
             refused(refusal, startedNanos);
         } else if (failure.kind() != Failure.Kind.CANCELED) {
             ended(false);
             if (health.failed(failure, startedNanos, network.nanoTime())) {
-                shared.inbox.get().disconnected(id);
+                shared.inbox.disconnected(id);
             }
             attemptFailed(startedNanos, failure.kind() == Failure.Kind.TIMEOUT);
             shared.failed.accept(id);

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import okio.Buffer;
 
 /** One call to a peer, from the wait for its connection to its result. Thread-safe. */
-final class PeerCall {
+final class PeerCall implements OutboundCall {
     private enum State {
         WAITING,
         /** Any part of the call may have arrived. */
@@ -32,7 +32,8 @@ final class PeerCall {
         this.deadlineNanos = deadlineNanos;
     }
 
-    ByteBuffer body() {
+    @Override
+    public ByteBuffer body() {
         return body.duplicate();
     }
 
@@ -48,22 +49,23 @@ final class PeerCall {
         return result;
     }
 
-    /** Runs a short task when the call has ended. */
-    void onEnd(Runnable task) {
+    @Override
+    public void onEnd(Runnable task) {
         var unused = result.whenComplete((bytes, failure) -> task.run());
     }
 
-    boolean isOver() {
+    @Override
+    public boolean isOver() {
         return state.get() == State.OVER;
     }
 
-    /** Returns whether the call may be sent. If it has failed as unsent, it never may: the caller repeats it elsewhere. */
-    boolean begin() {
+    @Override
+    public boolean begin() {
         return state.compareAndSet(State.WAITING, State.SENT);
     }
 
-    /** Receives a frame of the response. */
-    void read(LinkFrame kind, ByteBuffer content) throws MalformedException {
+    @Override
+    public void read(LinkFrame kind, ByteBuffer content) throws MalformedException {
         if (kind == LinkFrame.CALL_REFUSED) {
             refused(ProblemJson.read(content));
         } else if (received.size() + content.remaining() > ByteBudget.SMALL_BYTES
@@ -92,8 +94,8 @@ final class PeerCall {
         fail(refusal.reason(), !refusal.isFromNode());
     }
 
-    /** Ends the call, unless it has ended. */
-    void fail(String reason) {
+    @Override
+    public void fail(String reason) {
         fail(reason, true);
     }
 

@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import okhttp3.Call;
 import okhttp3.Response;
 
@@ -26,7 +29,9 @@ import okhttp3.Response;
  * each is an HTTP request. A group then runs at most 24 at a time to a node, and all groups of a port 48; others wait.
  */
 public final class PeerCalls implements AutoCloseable {
-    private final HttpTransport transport;
+    private final Links links;
+    private final Function<NodeId, Optional<Peer>> peers;
+    private final Consumer<NodeId> onFailure;
     private final Network network;
     private final LocalHandshake self;
     private final ByteBudget results;
@@ -41,10 +46,19 @@ public final class PeerCalls implements AutoCloseable {
     private boolean isTimed;
     private boolean isClosed;
 
+    /** @param onFailure gets the peer to which a call has failed */
     PeerCalls(
-            HttpTransport transport, LocalHandshake self, Duration timeout, ByteBudget results, LeaderCalls inFlight) {
-        this.transport = transport;
-        this.network = transport.links().network();
+            Links links,
+            LocalHandshake self,
+            Function<NodeId, Optional<Peer>> peers,
+            Consumer<NodeId> onFailure,
+            Duration timeout,
+            ByteBudget results,
+            LeaderCalls inFlight) {
+        this.links = links;
+        this.peers = peers;
+        this.onFailure = onFailure;
+        this.network = links.network();
         this.self = self;
         this.results = results;
         this.inFlight = inFlight;
@@ -53,7 +67,7 @@ public final class PeerCalls implements AutoCloseable {
 
     /** Calls a peer with the remaining bytes of {@code body}. The future may fail with a {@link CallException}. */
     public CompletableFuture<ByteBuffer> call(NodeId to, ByteBuffer body) {
-        Peer peer = transport.members().get(to);
+        Peer peer = peers.apply(to).orElse(null);
         PeerCall call = new PeerCall(body, results.open(), network.nanoTime() + timeout.toNanos());
         if (peer == null) {
             call.fail("the address of " + to + " is unknown");
@@ -86,7 +100,7 @@ public final class PeerCalls implements AutoCloseable {
         }
         inFlight.remove(to, call);
         if (call.result().isCompletedExceptionally()) {
-            transport.failed(to);
+            onFailure.accept(to);
         }
     }
 
@@ -110,8 +124,8 @@ public final class PeerCalls implements AutoCloseable {
     private void post(Peer peer, PeerCall call) {
         Envelope envelope = self.envelope(peer.id(), nonce.incrementAndGet());
         URI address = peer.address();
-        Links links = transport.links();
-        WireHeaders headers = self.headers(envelope, peer.peering().incarnation());
+
+        WireHeaders headers = self.headers(envelope, peer.incarnation());
         Call request = links.httpNetwork()
                 .http()
                 .newBuilder()
@@ -123,7 +137,7 @@ public final class PeerCalls implements AutoCloseable {
                     return chain.proceed(chain.request());
                 })
                 .build()
-                .newCall(Peering.request(address, CallHandler.PATH, headers)
+                .newCall(PeerRequests.request(address, CallHandler.PATH, headers)
                         .header("Content-Type", CallHandler.CONTENT_TYPE)
                         .post(PlainHttp.once(call.body()))
                         .build());
@@ -149,7 +163,7 @@ public final class PeerCalls implements AutoCloseable {
                 // Having read everything returns the connection to the pool, so the end of the call does not close it.
                 call.complete(PlainHttp.read(response, call.memory()));
             } else {
-                call.refused(ProblemJson.read(response));
+                call.refused(PeerRequests.refusal(response));
             }
         } catch (MalformedException foreign) {
             call.fail(foreign.reason());

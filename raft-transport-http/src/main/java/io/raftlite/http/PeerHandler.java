@@ -19,6 +19,7 @@ import io.undertow.util.SameThreadExecutor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.xnio.IoUtils;
 
@@ -49,17 +50,22 @@ public final class PeerHandler implements HttpHandler {
 
     private static final AttachmentKey<Boolean> IS_WATCHED = AttachmentKey.create(Boolean.class);
 
-    private final HttpTransport transport;
-    private final Links links;
+    private final BooleanSupplier isClosed;
+    private final HttpHandler links;
     private final InboundChannels channels;
     private final PendingJsonRequests open;
     private final ByteBudget bodies;
     /** Sends "100 Continue" if the sender waits for it, as curl does with large bodies. */
     private final HttpHandler handler = new HttpContinueReadHandler(this::handle);
 
-    PeerHandler(HttpTransport transport, InboundChannels channels, PendingJsonRequests open, ByteBudget bodies) {
-        this.transport = transport;
-        this.links = transport.links();
+    PeerHandler(
+            HttpHandler links,
+            InboundChannels channels,
+            PendingJsonRequests open,
+            ByteBudget bodies,
+            BooleanSupplier isClosed) {
+        this.isClosed = isClosed;
+        this.links = links;
         this.channels = channels;
         this.open = open;
         this.bodies = bodies;
@@ -74,7 +80,7 @@ public final class PeerHandler implements HttpHandler {
         } else if (!exchange.getRequestMethod().equals(Methods.GET)) {
             Responder.methodNotAllowed(exchange, "GET");
         } else if (isLink) {
-            links.handler().handleRequest(exchange);
+            links.handleRequest(exchange);
         } else if (InboundConnection.isUpgradeRequest(exchange)) {
             admit(exchange, Methods.GET).ifPresent(headers -> identify(exchange, headers));
         }
@@ -82,7 +88,7 @@ public final class PeerHandler implements HttpHandler {
 
     private Optional<WireHeaders> admit(HttpServerExchange exchange, HttpString method) {
         Optional<WireHeaders> headers = Responder.admit(exchange, method, channels.admission());
-        if (headers.isPresent() && transport.isClosed()) {
+        if (headers.isPresent() && isClosed.getAsBoolean()) {
             Responder.refuse(exchange, Refusal.stopping());
             return Optional.empty();
         }
@@ -91,7 +97,7 @@ public final class PeerHandler implements HttpHandler {
 
     /** Responds to a {@linkplain JsonSender#probe probe} with this node's headers, and ends its connection. */
     private void identify(HttpServerExchange exchange, WireHeaders headers) {
-        Responder.identify(exchange, channels.admission().identity(headers));
+        Responder.identify(exchange, channels.identity(headers));
         exchange.upgradeChannel(InboundConnection.PROTOCOL, (connection, upgraded) -> IoUtils.safeClose(connection));
         exchange.endExchange();
     }
@@ -107,7 +113,7 @@ public final class PeerHandler implements HttpHandler {
 
     private void readBody(HttpServerExchange exchange, Rpc rpc, WireHeaders headers) {
         ByteBudget.Share share = bodies.open();
-        Responder.readBody(exchange, MAX_BODY_BYTES, share, body -> {
+        BodyReader.readOrRefuse(exchange, MAX_BODY_BYTES, share, body -> {
             exchange.dispatch(
                     body.length <= MAX_INLINE_BYTES
                             ? SameThreadExecutor.INSTANCE
@@ -134,7 +140,7 @@ public final class PeerHandler implements HttpHandler {
             Responder.noResponse(exchange);
             return;
         }
-        Optional<Peer> peer = transport.peer(headers.envelope().from());
+        Optional<Peer> peer = channels.peer(headers.envelope().from());
         if (message instanceof Message.TimeoutNow) {
             Responder.noResponse(exchange);
         } else {
@@ -144,7 +150,7 @@ public final class PeerHandler implements HttpHandler {
             }
         }
         channels.onRequest(headers).accept(message);
-        if (transport.isClosed()) {
+        if (isClosed.getAsBoolean()) {
             open.close();
         }
     }
@@ -165,13 +171,7 @@ public final class PeerHandler implements HttpHandler {
                 && connection.putAttachment(IS_WATCHED, true) == null) {
             // The id is kept, not the object: the peer may leave the cluster and come back meanwhile.
             NodeId id = peer.id();
-            connection.addCloseListener(closed -> {
-                // A peer that has changed to a link closes these connections, but is alive.
-                Optional<Peer> current = transport.peer(id);
-                if (current.isPresent() && current.get().connections().closed(closed) && !channels.hasControl(id)) {
-                    transport.inbox().disconnected(id);
-                }
-            });
+            connection.addCloseListener(closed -> channels.jsonConnectionClosed(id, closed));
         }
     }
 }

@@ -14,12 +14,15 @@ import org.slf4j.event.Level;
 
 /** What is known about a peer: its name, whether it is reachable, why it refuses us. Logs changes. */
 final class PeerHealth {
-    private static final Logger logger = LoggerFactory.getLogger(HttpTransport.class);
+    private static final Logger logger = LoggerFactory.getLogger(PeerHealth.class);
     private static final long REPEAT_NANOS = 30_000_000_000L;
     private static final int MAX_CAUSES = 16;
 
     /** Reachability that has not changed for this long counts as steady, not as flapping. */
     private static final long STEADY_NANOS = 5_000_000_000L;
+
+    /** What is known at one moment. */
+    record Report(URI url, String name, boolean reachable, String lastRefusal) {}
 
     private enum Reachability {
         UNKNOWN,
@@ -53,14 +56,9 @@ final class PeerHealth {
         this.url = url;
     }
 
-    synchronized PeerStatus status(boolean isUpgradeRefused) {
-        return new PeerStatus(
-                id,
-                url,
-                name,
-                reach == Reachability.REACHABLE,
-                lastRefusal.isEmpty() ? requestRefused : lastRefusal,
-                isUpgradeRefused);
+    synchronized Report report() {
+        return new Report(
+                url, name, reach == Reachability.REACHABLE, lastRefusal.isEmpty() ? requestRefused : lastRefusal);
     }
 
     /** Sets the peer's new address; what was known about the old one is forgotten. */

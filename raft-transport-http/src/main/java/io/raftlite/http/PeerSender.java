@@ -2,7 +2,9 @@ package io.raftlite.http;
 
 import io.raftlite.Envelope;
 import io.raftlite.Message;
+import io.raftlite.NodeId;
 import java.util.List;
+import okhttp3.OkHttpClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,16 +15,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A proxy between plain nodes may refuse the upgrade that opens a link. Requests then go as JSON. Whenever the peer is heard,
  * the link is probed, and used once it is accepted.
  */
-final class PeerSender {
+final class PeerSender implements OutboundChannel.Fallback {
+    /**
+     * How a group sends to all its peers.
+     *
+     * @param http the client for JSON requests
+     * @param isJsonOnly whether links are never used
+     * @param mayFallBack whether JSON replaces a refused link. A thousand groups must not each send JSON
+     */
+    record Settings(OutboundLinks links, OkHttpClient http, boolean isJsonOnly, boolean mayFallBack) {}
 
-    private final Links links;
+    private final OutboundLinks links;
     private final Envelope hello;
     private final LocalHandshake self;
-    private final Peer peer;
-    private final Wire wire;
-    private final boolean mayFallBack;
-    private volatile Peering peering;
-    private Links.Pair pair;
+    private final PeerListener peer;
+    private final Settings settings;
+    private volatile Destination destination;
+    private OutboundLinks.Pair pair;
     private volatile boolean isClosed;
     private volatile OutboundChannel control;
     private volatile OutboundChannel bulk;
@@ -30,24 +39,25 @@ final class PeerSender {
     /** Null while the requests go on the links. */
     private volatile @Nullable JsonSender json;
 
-    PeerSender(Peer peer, Peer.Shared shared) {
-        this.links = shared.links();
-        this.self = shared.self();
-        this.hello = self.envelope(peer.id(), 0);
+    PeerSender(NodeId id, Destination destination, LocalHandshake self, Settings settings, PeerListener peer) {
+        this.links = settings.links();
+        this.self = self;
+        this.hello = self.envelope(id, 0);
         this.peer = peer;
-        this.wire = shared.wire();
-        // A thousand groups must not each send JSON.
-        this.mayFallBack = shared.isPlain();
-        this.peering = peer.peering();
-        this.pair = links.acquire(peering);
-        this.control = new OutboundChannel(pair.control(), this, self, peering, peer);
-        this.bulk = new OutboundChannel(pair.bulk(), this, self, peering, peer);
-        this.json = wire == Wire.JSON ? new JsonSender(links, self, () -> peering, peer) : null;
+        this.settings = settings;
+        this.destination = destination;
+        this.pair = links.acquire(destination);
+        this.control = newChannel(pair.control());
+        this.bulk = newChannel(pair.bulk());
+        this.json = settings.isJsonOnly() ? newJsonSender() : null;
     }
 
-    /** Returns the envelope that opens a channel. */
-    Envelope hello() {
-        return hello;
+    private OutboundChannel newChannel(OutboundLink link) {
+        return new OutboundChannel(link, self, hello, destination, peer, this);
+    }
+
+    private JsonSender newJsonSender() {
+        return new JsonSender(links.network(), links.timeouts(), settings.http(), self, () -> destination, peer);
     }
 
     /** Sends a request as soon as possible; a short one replaces a waiting one of its kind. */
@@ -61,7 +71,7 @@ final class PeerSender {
     }
 
     /** Sends a call on the link, and returns false if it must go as a request of its own. */
-    boolean send(PeerCall call) {
+    boolean send(OutboundCall call) {
         return json == null && bulk.send(call);
     }
 
@@ -69,14 +79,15 @@ final class PeerSender {
      * Sends these and later requests as JSON if a failure may mean that a proxy has refused the link. Returns whether requests go
      * as JSON; if so, the failure of a link says nothing about the peer.
      */
-    synchronized boolean fallsBack(Failure failure, List<Message> unsent) {
+    @Override
+    public synchronized boolean takesOver(Failure failure, List<Message> unsent) {
         Refusal refusal = failure.refusal();
         JsonSender jsonSender = json;
         if (jsonSender == null) {
-            if (refusal == null || !refusal.isForLink() || !mayFallBack || isClosed) {
+            if (refusal == null || !refusal.isForLink() || !settings.mayFallBack() || isClosed) {
                 return false;
             }
-            jsonSender = new JsonSender(links, self, () -> peering, peer);
+            jsonSender = newJsonSender();
             json = jsonSender;
             if (unsent.isEmpty()) {
                 jsonSender.probe(hello);
@@ -88,11 +99,12 @@ final class PeerSender {
 
     /** Returns whether requests go as JSON only because the link was refused. */
     boolean isUpgradeRefused() {
-        return json != null && wire == Wire.STREAM;
+        return json != null && !settings.isJsonOnly();
     }
 
-    /** Called when the peer has accepted a channel. */
-    synchronized void stopJson() {
+    /** Ends the JSON requests. */
+    @Override
+    public synchronized void stopFallback() {
         JsonSender jsonSender = json;
         if (jsonSender != null) {
             json = null;
@@ -101,22 +113,22 @@ final class PeerSender {
     }
 
     /** Sends later messages to the peer's new address, including those that wait for the old one. */
-    synchronized void update(Peering other) {
+    synchronized void update(Destination other) {
         if (isClosed) {
             return;
         }
-        boolean hasMoved = !other.address().equals(peering.address());
-        peering = other;
+        boolean hasMoved = !other.address().equals(destination.address());
+        destination = other;
         if (!hasMoved) {
             control.update(other);
             bulk.update(other);
             return;
         }
-        Links.Pair before = pair;
+        OutboundLinks.Pair before = pair;
         List<OutboundChannel> old = List.of(control, bulk);
         pair = links.acquire(other);
-        control = new OutboundChannel(pair.control(), this, self, other, peer);
-        bulk = new OutboundChannel(pair.bulk(), this, self, other, peer);
+        control = newChannel(pair.control());
+        bulk = newChannel(pair.bulk());
         old.forEach(channel -> channel.close().forEach(this::send));
         links.release(before);
     }
@@ -141,12 +153,12 @@ final class PeerSender {
         }
     }
 
-    /** Checks who is at the peer's address, without a message to send. With {@link Wire#JSON}, the next message shows it. */
+    /** Checks who is at the peer's address, without a message to send. If all requests are JSON, the next message shows it. */
     void probe() {
         JsonSender jsonSender = json;
         if (jsonSender == null) {
             control.probe();
-        } else if (wire == Wire.STREAM) {
+        } else if (!settings.isJsonOnly()) {
             jsonSender.probe(hello);
         }
     }
@@ -167,7 +179,7 @@ final class PeerSender {
             isClosed = true;
             control.close();
             bulk.close();
-            stopJson();
+            stopFallback();
             links.release(pair);
         }
     }

@@ -3,12 +3,9 @@ package io.raftlite.http;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.raftlite.http.codec.JsonFields;
-import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.MalformedException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import okhttp3.Response;
 
 /** A {@link Refusal} as a problem document. RFC 9457 "Problem Details for HTTP APIs". */
 final class ProblemJson {
@@ -31,13 +28,9 @@ final class ProblemJson {
     }
 
     /** Reads why a peer has refused a request. Only a problem document with a code and a detail is that of a node. */
-    static Refusal read(Response response) throws IOException {
-        int status = response.code();
+    static Refusal read(int status, byte[] body) {
         try {
-            return read(
-                    status,
-                    JsonFields.parse(
-                            response.peekBody(LinkFrame.MAX_SMALL_BYTES).bytes()));
+            return read(status, JsonFields.parse(body));
         } catch (MalformedException e) {
             return Refusal.notANode(status, "it responds with status " + status);
         }

@@ -5,7 +5,6 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.Quote;
 import io.raftlite.http.codec.WireHeaders;
-import io.undertow.server.HttpServerExchange;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
@@ -23,17 +22,11 @@ record Refusal(int status, String code, String title, String detail, String hint
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
     static final String WIPED = "wiped";
+    static final String NOT_ENCRYPTED = "not-encrypted";
     private static final String OTHER_LOG = "other-log";
     private static final String NO_BACKUP = "no-backup";
     private static final Set<String> WRONG_NODE_CODES = Set.of(
-            "misdirected",
-            "foreign-cluster",
-            "duplicate-id",
-            WIPED,
-            OTHER_LOG,
-            NO_BACKUP,
-            "not-a-node",
-            EncryptedOnly.CODE);
+            "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, NO_BACKUP, "not-a-node", NOT_ENCRYPTED);
 
     private static final Set<String> CHANNEL_CODES =
             Set.of("copied", "duplicate-name", "not-that-member", "node-stopping", "malformed", "unsupported-version");
@@ -178,7 +171,7 @@ record Refusal(int status, String code, String title, String detail, String hint
     static Refusal notEncrypted() {
         return new Refusal(
                 400,
-                EncryptedOnly.CODE,
+                NOT_ENCRYPTED,
                 "TLS is required",
                 "this node accepts only TLS",
                 "call it by https://; a node needs --tls-cert, --tls-key and --tls-ca for that");
@@ -259,13 +252,12 @@ record Refusal(int status, String code, String title, String detail, String hint
                 "send fewer or smaller entries");
     }
 
-    static Refusal methodNotAllowed(HttpServerExchange exchange, String allowed) {
-        String method = exchange.getRequestMethod().toString();
+    static Refusal methodNotAllowed(String method, String path, String allowed) {
         return new Refusal(
                 405,
                 "method-not-allowed",
                 "Method not allowed",
-                Quote.plain(method, 20) + " " + exchange.getRequestPath() + " is not allowed",
+                Quote.plain(method, 20) + " " + path + " is not allowed",
                 "use " + allowed);
     }
 

@@ -13,16 +13,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the requests of peers, and writes the responses. */
+/** Reads the headers of the requests of peers, and writes the responses. */
 final class Responder {
     private static final byte[] NO_RESPONSE =
             "{\"detail\":\"the node took the message and has no response to it\"}".getBytes(StandardCharsets.UTF_8);
-
-    private static final int MAX_BODY_SECONDS = 10;
 
     private Responder() {}
 
@@ -43,33 +40,6 @@ final class Responder {
             }
             return values == null ? null : values.getFirst();
         };
-    }
-
-    /**
-     * Passes the body of a request to {@code next}, or refuses the request. Its memory is released at the end of the
-     * exchange at the latest.
-     */
-    static void readBody(HttpServerExchange exchange, int maxBytes, ByteBudget.Share memory, Consumer<byte[]> next) {
-        // BodyReader limits the size and sends an error; Undertow's own limit would close the connection instead.
-        exchange.setMaxEntitySize(-1);
-        atEnd(exchange, memory::close);
-        BodyReader.Sink sink = new BodyReader.Sink() {
-            @Override
-            public void body(byte[] body) {
-                next.accept(body);
-            }
-
-            @Override
-            public void tooLarge() {
-                refuse(exchange, Refusal.tooLarge(maxBytes));
-            }
-
-            @Override
-            public void overloaded() {
-                refuse(exchange, Refusal.noMemory());
-            }
-        };
-        new BodyReader(exchange, maxBytes, memory, sink).read(MAX_BODY_SECONDS);
     }
 
     static void atEnd(HttpServerExchange exchange, Runnable task) {
@@ -109,7 +79,9 @@ final class Responder {
 
     static void methodNotAllowed(HttpServerExchange exchange, String allowed) {
         exchange.getResponseHeaders().put(Headers.ALLOW, allowed);
-        refuse(exchange, Refusal.methodNotAllowed(exchange, allowed));
+        refuse(
+                exchange,
+                Refusal.methodNotAllowed(exchange.getRequestMethod().toString(), exchange.getRequestPath(), allowed));
     }
 
     static void send(HttpServerExchange exchange, int status, String contentType, ByteBuffer body) {

@@ -7,7 +7,6 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -69,19 +68,11 @@ public record Security(Encryption encryption, UnaryOperator<OkHttpClient.Builder
      * so it is true.
      */
     public boolean mayBeMember(HttpServerExchange request) {
-        return encryption != Encryption.REQUIRED || (isServer(request) && isForMembers(names(request)));
+        return encryption != Encryption.REQUIRED || (isServer(request) && policy().isForMembers(names(request)));
     }
 
-    /** Returns whether a member may have a certificate with these names. */
-    boolean isForMembers(Set<String> names) {
-        return members.isEmpty()
-                || members.stream().anyMatch(member -> names.stream().anyMatch(name -> matches(member, name)));
-    }
-
-    private static boolean matches(String member, String name) {
-        return member.startsWith("*.")
-                ? name.toLowerCase(Locale.ROOT).endsWith(member.substring(1).toLowerCase(Locale.ROOT))
-                : name.equalsIgnoreCase(member);
+    TlsPolicy policy() {
+        return new TlsPolicy(encryption != Encryption.NONE, encryption == Encryption.REQUIRED, members);
     }
 
     /** Returns the names in the certificate of a request's sender: common name, hosts and URIs; none without one. */
@@ -109,7 +100,7 @@ public record Security(Encryption encryption, UnaryOperator<OkHttpClient.Builder
     /** Returns why the other members would refuse a certificate of this node, and what to do; empty if they accept it. */
     public Optional<String> flaw(X509Certificate certificate) {
         try {
-            return isForMembers(MemberCertificates.names(certificate))
+            return policy().isForMembers(MemberCertificates.names(certificate))
                     ? Optional.empty()
                     : Optional.of("has none of the names for members, " + String.join(", ", members)
                             + ": get one that does, or correct --tls-members");

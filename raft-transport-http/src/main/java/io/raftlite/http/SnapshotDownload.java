@@ -232,7 +232,8 @@ final class SnapshotDownload {
     private Request request(long first) {
         String path = SnapshotHandler.PATH_PREFIX + target.last().index() + "-"
                 + target.last().term();
-        Request.Builder request = Peering.request(target.address(), path, WireHeaders.of(envelope(), identity.name()));
+        Request.Builder request =
+                PeerRequests.request(target.address(), path, WireHeaders.of(envelope(), identity.name()));
         String tag = etag;
         if (first > 0 && tag != null) {
             request.header("Range", "bytes=" + first + "-").header("If-Range", tag);
@@ -321,7 +322,7 @@ final class SnapshotDownload {
     /** Returns why a request was refused if a later one may succeed; else ends the download. */
     private String refused(Response response) throws GiveUpException, IOException {
         int status = response.code();
-        Refusal refusal = ProblemJson.read(response);
+        Refusal refusal = PeerRequests.refusal(response);
         isPreparing = refusal.code().equals(Refusal.NOT_READY);
         String reason = refusal.reason();
         if (status < 500) {

@@ -119,7 +119,7 @@ final class FakeNetwork implements Network {
 
         Pipe(Lane lane, Listener caller) {
             this.caller = caller;
-            this.receiver = other.accept(lane, new Accepted());
+            this.receiver = other.inbound().accept(lane, new Accepted());
         }
 
         private boolean forward() throws MalformedException {

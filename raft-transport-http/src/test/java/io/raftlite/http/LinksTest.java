@@ -153,7 +153,7 @@ class LinksTest {
     void the_oldest_link_that_no_group_uses_ends_when_there_are_too_many() throws InterruptedException {
         List<Caller> callers = new ArrayList<>();
         try {
-            for (int i = 0; i <= Links.MAX_UNUSED_LINKS; i++) {
+            for (int i = 0; i <= InboundLinks.MAX_UNUSED_LINKS; i++) {
                 Caller caller = new Caller(there);
                 callers.add(caller);
                 caller.write(LinkFrame.PROBE, 0);

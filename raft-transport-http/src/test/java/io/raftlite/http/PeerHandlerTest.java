@@ -113,7 +113,7 @@ class PeerHandlerTest {
     @Test
     void a_wiped_node_says_so_once_in_its_log() throws Exception {
         headers.put("X-Raft-To-Incarnation", "7");
-        Logger logger = (Logger) LoggerFactory.getLogger(HttpTransport.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(AdmissionCheck.class);
         ListAppender<ILoggingEvent> events = new ListAppender<>();
         events.start();
         logger.addAppender(events);

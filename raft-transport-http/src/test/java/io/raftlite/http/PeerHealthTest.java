@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 class PeerHealthTest {
     private static final NodeId B = NodeId.of("B-health");
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(HttpTransport.class);
+    private final Logger logger = (Logger) LoggerFactory.getLogger(PeerHealth.class);
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
     private final PeerHealth health = new PeerHealth("A", B, URI.create("http://b:1"), () -> this.mayLog);
     private boolean mayLog = true;
@@ -51,7 +51,7 @@ class PeerHealthTest {
         health.accepted(now);
 
         assertThat(lines()).hasSize(2).last().asString().contains("reaches peer again");
-        assertThat(health.status(false).reachable()).isTrue();
+        assertThat(health.report().reachable()).isTrue();
     }
 
     @Test
@@ -62,7 +62,7 @@ class PeerHealthTest {
             after(5);
             fail();
             health.onMessage(headers(), now);
-            assertThat(health.status(false).reachable()).isFalse();
+            assertThat(health.report().reachable()).isFalse();
         }
 
         assertThat(lines()).hasSize(1);
@@ -91,14 +91,14 @@ class PeerHealthTest {
         health.refused(Refusal.sameId(B), now);
 
         assertThat(lines()).isEmpty();
-        assertThat(health.status(false).lastRefusal()).contains("has the id of this node");
+        assertThat(health.report().lastRefusal()).contains("has the id of this node");
     }
 
     @Test
     void a_peer_that_stops_causes_no_warning() {
         health.refused(Refusal.stopping(), now);
 
-        assertThat(health.status(false).lastRefusal()).isEmpty();
+        assertThat(health.report().lastRefusal()).isEmpty();
         assertThat(lines()).isEmpty();
     }
 
