@@ -45,6 +45,10 @@ final class ImportRulesTest {
     private static final String EXPLORE = "io.raftlite.sim.explore";
     private static final String TESTING = "io.raftlite.testing";
     private static final String HTTP = "io.raftlite.http";
+    private static final String PEER = "io.raftlite.http.peer";
+    private static final String SOCKET = "io.raftlite.http.socket";
+    private static final String LINK = "io.raftlite.http.link";
+    private static final String ADMISSION = "io.raftlite.http.admission";
     private static final String CODEC = "io.raftlite.http.codec";
     private static final String NODE = "io.raftlite.node";
     private static final String CALLS = "io.raftlite.node.calls";
@@ -195,7 +199,44 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(HTTP)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(HTTP, CODEC, CORE));
+            .onlyDependOnClassesThat(areNotOursExcept(HTTP, PEER, SOCKET, LINK, ADMISSION, CODEC, CORE));
+
+    @ArchTest
+    static final ArchRule a_peer_sees_its_transport_through_its_own_interfaces = classes()
+            .that()
+            .resideInAPackage(PEER)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(PEER, SOCKET, LINK, ADMISSION, CODEC, CORE));
+
+    @ArchTest
+    static final ArchRule sockets_know_no_peer = classes()
+            .that()
+            .resideInAPackage(SOCKET)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(SOCKET, LINK, ADMISSION, CODEC, CORE));
+
+    @ArchTest
+    static final ArchRule links_see_a_group_through_their_own_interfaces = classes()
+            .that()
+            .resideInAPackage(LINK)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(LINK, ADMISSION, CODEC, CORE));
+
+    /** Tests run the links in simulated time, on a network of their own. */
+    @ArchTest
+    static final ArchRule links_know_no_http = noClasses()
+            .that()
+            .resideInAPackage(LINK)
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("okhttp3..", "io.undertow..", "org.xnio..");
+
+    @ArchTest
+    static final ArchRule the_admission_sees_only_headers = classes()
+            .that()
+            .resideInAPackage(ADMISSION)
+            .should()
+            .onlyDependOnClassesThat(areNotOursExcept(ADMISSION, CODEC, CORE));
 
     /** Allowed for the codec: what the protocol may use, and what JSON and headers need, but no network. */
     @ArchTest
@@ -418,6 +459,10 @@ final class ImportRulesTest {
                     EXPLORE,
                     TESTING,
                     HTTP,
+                    PEER,
+                    SOCKET,
+                    LINK,
+                    ADMISSION,
                     CODEC,
                     NODE,
                     CALLS,

@@ -1,6 +1,10 @@
 package io.raftlite.http;
 
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.link.Failure;
+import io.raftlite.http.link.InboundLink;
+import io.raftlite.http.link.Lane;
+import io.raftlite.http.link.Network;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;

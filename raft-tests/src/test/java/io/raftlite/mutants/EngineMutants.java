@@ -102,13 +102,13 @@ final class EngineMutants {
                         "a refused command has no effect"),
                 inEngine(
                         "admission ignores the disk of the sender",
-                        "http/AdmissionCheck.java",
+                        "http/admission/AdmissionCheck.java",
                         "peer == null ? WireHeaders.UNBOUND : peer.incarnation()",
                         "WireHeaders.UNBOUND",
                         "incarnations"),
                 inEngine(
                         "empty nodes found a group beside its data",
-                        "http/BootstrapGuard.java",
+                        "http/peer/BootstrapGuard.java",
                         "return !withData.isEmpty();",
                         "return false;",
                         "one log"),
@@ -120,25 +120,25 @@ final class EngineMutants {
                         "link framing"),
                 inEngine(
                         "a short write drops the rest of a response",
-                        "http/InboundLink.java",
+                        "http/link/InboundLink.java",
                         "out.consumed(bytes.position());",
                         "out.consumed(bytes.limit());",
                         "link framing"),
                 inEngine(
                         "two groups share the number of a channel",
-                        "http/OutboundLink.java",
+                        "http/link/OutboundLink.java",
                         "channels.put(++lastNumber, channel);",
                         "channels.put(lastNumber = 1, channel);",
                         "link framing"),
                 inEngine(
                         "a round writes more than a socket takes",
-                        "http/OutboundLink.java",
+                        "http/link/OutboundLink.java",
                         "unread > windowBytes && !mayBlock",
                         "false",
                         "a round never blocks"),
                 inEngine(
                         "an unresponsive node wakes no group",
-                        "http/Timeouts.java",
+                        "http/link/Timeouts.java",
                         "return silentNanos >= election.toNanos() &&",
                         "return false &&",
                         "quiescence"));

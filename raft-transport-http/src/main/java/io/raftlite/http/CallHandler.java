@@ -1,7 +1,11 @@
 package io.raftlite.http;
 
 import io.raftlite.NodeId;
+import io.raftlite.http.admission.AdmissionCheck;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.peer.InboundChannels;
+import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Methods;

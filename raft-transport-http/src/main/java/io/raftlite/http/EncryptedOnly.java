@@ -1,5 +1,7 @@
 package io.raftlite.http;
 
+import io.raftlite.http.codec.Refusal;
+import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 

@@ -2,6 +2,11 @@ package io.raftlite.http;
 
 import io.raftlite.common.Timer;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.link.Lane;
+import io.raftlite.http.link.Network;
+import io.raftlite.http.link.Timeouts;
+import io.raftlite.http.socket.LinkSocket;
+import io.raftlite.http.socket.PeerRequests;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -1,6 +1,17 @@
 package io.raftlite.http;
 
 import io.raftlite.NodeId;
+import io.raftlite.http.admission.MemberCertificates;
+import io.raftlite.http.codec.Refusal;
+import io.raftlite.http.link.DeferredWrites;
+import io.raftlite.http.link.InboundLinks;
+import io.raftlite.http.link.Lane;
+import io.raftlite.http.link.Network;
+import io.raftlite.http.link.OutboundLinks;
+import io.raftlite.http.link.Timeouts;
+import io.raftlite.http.peer.PortProbes;
+import io.raftlite.http.socket.InboundConnection;
+import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.StatusCodes;

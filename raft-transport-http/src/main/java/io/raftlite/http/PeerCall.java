@@ -2,6 +2,9 @@ package io.raftlite.http;
 
 import io.raftlite.http.codec.LinkFrame;
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.codec.ProblemJson;
+import io.raftlite.http.codec.Refusal;
+import io.raftlite.http.link.OutboundCall;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

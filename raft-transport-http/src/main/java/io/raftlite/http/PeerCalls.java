@@ -2,8 +2,13 @@ package io.raftlite.http;
 
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
+import io.raftlite.http.admission.LocalHandshake;
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.link.Network;
+import io.raftlite.http.peer.Peer;
+import io.raftlite.http.socket.PeerRequests;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;

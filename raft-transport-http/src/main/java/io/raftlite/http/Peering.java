@@ -1,6 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.EntryId;
+import io.raftlite.http.admission.PeerAddresses;
 import io.raftlite.http.codec.Quote;
 import io.raftlite.http.codec.UriInterner;
 import io.raftlite.http.codec.WireHeaders;

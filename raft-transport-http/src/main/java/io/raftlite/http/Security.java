@@ -1,5 +1,8 @@
 package io.raftlite.http;
 
+import io.raftlite.http.admission.MemberCertificates;
+import io.raftlite.http.admission.TlsPolicy;
+import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
 import java.net.URI;

@@ -2,7 +2,9 @@ package io.raftlite.http;
 
 import io.raftlite.Envelope;
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.socket.PeerRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;

@@ -2,7 +2,10 @@ package io.raftlite.http;
 
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
+import io.raftlite.http.admission.AdmissionCheck;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.socket.Responder;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;

@@ -2,6 +2,7 @@ package io.raftlite.http;
 
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
+import io.raftlite.http.link.Timeouts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;

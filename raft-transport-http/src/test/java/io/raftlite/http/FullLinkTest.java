@@ -5,6 +5,7 @@ import static io.raftlite.http.codec.Samples.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Message;
+import io.raftlite.http.link.SendQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.Message;
+import io.raftlite.http.link.Lane;
+import io.raftlite.http.link.Network;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

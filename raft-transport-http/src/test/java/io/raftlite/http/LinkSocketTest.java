@@ -2,6 +2,10 @@ package io.raftlite.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.http.link.Failure;
+import io.raftlite.http.link.Lane;
+import io.raftlite.http.link.Network;
+import io.raftlite.http.link.Timeouts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

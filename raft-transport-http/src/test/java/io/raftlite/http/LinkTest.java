@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.MalformedException;
+import io.raftlite.http.link.Failure;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

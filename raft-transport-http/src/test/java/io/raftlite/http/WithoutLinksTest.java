@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.Envelope;
 import io.raftlite.NodeId;
 import io.raftlite.http.codec.WireHeaders;
+import io.raftlite.http.link.Lane;
 import io.undertow.util.HttpString;
 import java.io.IOException;
 import java.net.InetAddress;

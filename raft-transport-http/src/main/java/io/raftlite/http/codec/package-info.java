@@ -1,5 +1,5 @@
 /**
- * Turns messages into bytes, JSON and headers, and back, for the transport.
+ * Turns messages and refusals into bytes, JSON and headers, and back, for the transport.
  *
  * <p>Internal: it may change with every version.
  */

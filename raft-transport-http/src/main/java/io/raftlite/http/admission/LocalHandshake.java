@@ -1,0 +1,149 @@
+package io.raftlite.http.admission;
+
+import io.raftlite.Envelope;
+import io.raftlite.Handshake;
+import io.raftlite.NodeId;
+import io.raftlite.http.codec.WireHeaders;
+import java.net.URI;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+
+/**
+ * Builds the handshake headers of this node's messages: its identity, the run id of its process, its address, the id of its
+ * log, its newest configuration, and the kinds of frames that it reads.
+ */
+public final class LocalHandshake {
+    private final String cluster;
+    private final NodeId id;
+    private final String name;
+    private final long incarnation;
+    private final long run = 1 + ThreadLocalRandom.current().nextLong(1L << 52);
+    private volatile Optional<URI> address = Optional.empty();
+    private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
+    private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
+    private volatile long logId;
+    private volatile long firstIndex = 1;
+    private volatile Optional<String> clusterWithoutBackup = Optional.empty();
+    private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
+    private final AtomicLong version = new AtomicLong();
+
+    public LocalHandshake(String cluster, NodeId id, String name, long incarnation) {
+        this.cluster = cluster;
+        this.id = id;
+        this.name = name;
+        this.incarnation = incarnation;
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    NodeId id() {
+        return id;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    public void clusterWithoutBackup(String other) {
+        clusterWithoutBackup = Optional.of(other);
+    }
+
+    /** Returns whether a cluster differs from this node's only in that it has not started from a backup. */
+    boolean isWithoutBackup(String other) {
+        return clusterWithoutBackup.filter(other::equals).isPresent();
+    }
+
+    public void setAddress(URI url) {
+        address = Optional.of(url);
+    }
+
+    /** Sets the index of the newest configuration, and whether it is committed. */
+    public void setConfiguration(long index, boolean isCommitted) {
+        long committed = isCommitted ? index : DuplicateDetector.NOT_COMMITTED;
+        // This is called in every iteration of the event loop, so write only on a change.
+        if (index != configuration || committed != committedConfiguration) {
+            configuration = index;
+            committedConfiguration = committed;
+            changed();
+        }
+    }
+
+    /** Returns the index of the newest configuration, {@link DuplicateDetector#NOT_COMMITTED} if it is not known to be committed. */
+    public long committedConfiguration() {
+        return committedConfiguration;
+    }
+
+    public boolean hasInitialConfiguration() {
+        return configuration == 0;
+    }
+
+    /** Sets the committed id of this node's log, and its first index, which matters only while there is no such id. */
+    public void log(long committedId, long first) {
+        if (committedId != logId || (committedId == 0 && first != firstIndex)) {
+            logId = committedId;
+            firstIndex = first;
+            changed();
+        }
+    }
+
+    public void onCalledWiped(BiConsumer<NodeId, URI> listener) {
+        onCalledWiped = listener;
+    }
+
+    /** Reports that the member at this address has recorded another incarnation of this node. */
+    public void calledWiped(NodeId member, URI at) {
+        onCalledWiped.accept(member, at);
+    }
+
+    /** Makes all channels check their senders again; call it after a change of anything that admission depends on. */
+    public void changed() {
+        version.incrementAndGet();
+    }
+
+    long version() {
+        return version.get();
+    }
+
+    /** Returns the envelope of a request that is not a Raft message, such as a call. */
+    public Envelope envelope(NodeId to, long nonce) {
+        return new Envelope(cluster, id, to, incarnation, 0, nonce);
+    }
+
+    /** Returns this node's handshake for a peer that it knows with this incarnation. */
+    Handshake handshake(long peerIncarnation) {
+        return new Handshake(incarnation, peerIncarnation, logId, configuration);
+    }
+
+    /** Judges the requests of a sender that this node knows with this incarnation. */
+    Handshake.Verdict judge(Handshake sender, long peerIncarnation) {
+        return handshake(peerIncarnation).judge(sender, firstIndex);
+    }
+
+    /**
+     * Returns the headers of a message. The handshake of a request of the protocol counts, because the log may have changed since
+     * the request was made.
+     *
+     * @param toIncarnation the one that the receiver must have, or {@link WireHeaders#UNBOUND}
+     */
+    public WireHeaders headers(Envelope envelope, long toIncarnation) {
+        Handshake sent = envelope.handshake().orElseGet(() -> handshake(toIncarnation));
+        return new WireHeaders(
+                envelope,
+                name,
+                WireHeaders.PROTOCOL_VERSION,
+                run,
+                sent.peerIncarnation(),
+                address,
+                sent.configurationIndex(),
+                WireHeaders.FRAMES_READ,
+                sent.logId());
+    }
+}

@@ -1,0 +1,355 @@
+package io.raftlite.http.codec;
+
+import io.raftlite.EntryId;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Why a request of a peer was refused. The request had no effect.
+ *
+ * @param status the HTTP status
+ * @param code identifies the cause for programs
+ * @param detail states the cause for people, with the values that do not match
+ * @param hint says how to fix it
+ */
+public record Refusal(int status, String code, String title, String detail, String hint) {
+    private static final String OTHER_FORM =
+            "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
+    private static final int MAX_SENTENCE_LENGTH = 600;
+    public static final String WIPED = "wiped";
+    public static final String NOT_ENCRYPTED = "not-encrypted";
+    private static final String OTHER_LOG = "other-log";
+    private static final String NO_BACKUP = "no-backup";
+    private static final Set<String> WRONG_NODE_CODES = Set.of(
+            "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, NO_BACKUP, "not-a-node", NOT_ENCRYPTED);
+
+    private static final Set<String> CHANNEL_CODES =
+            Set.of("copied", "duplicate-name", "not-that-member", "node-stopping", "malformed", "unsupported-version");
+
+    /** The code for a process that runs with a copy of a member's data. */
+    public static final String COPIED = "copied";
+
+    public static final String NOT_READY = "snapshot-not-ready";
+
+    /** Returns the cause and the fix in one line. */
+    public String message() {
+        return Quote.plain(hint.isEmpty() ? detail : detail + ": " + hint, MAX_SENTENCE_LENGTH);
+    }
+
+    public static Refusal malformed(String message) {
+        return new Refusal(400, "malformed", "Malformed message", message, "");
+    }
+
+    public static Refusal missingHeaders(List<String> missing) {
+        return new Refusal(
+                400,
+                "malformed",
+                "Headers are missing",
+                "a message between nodes names its cluster, sender and receiver in headers, and here "
+                        + String.join(", ", missing) + (missing.size() == 1 ? " is missing" : " are missing"),
+                "add them (with curl: -H '" + missing.get(0) + ": …'), or send commands to /submit instead");
+    }
+
+    public static Refusal newerVersion(long version) {
+        return new Refusal(
+                400,
+                "unsupported-version",
+                "Protocol version not supported",
+                "the message is of protocol version " + version + ", this node speaks version "
+                        + WireHeaders.PROTOCOL_VERSION + " at most",
+                "update this node too");
+    }
+
+    /** Refuses a node of release 1.1 or earlier, which cannot tell two logs apart, and lacks commands of this release. */
+    public static Refusal unsupportedRelease(NodeId node) {
+        return new Refusal(
+                400,
+                "unsupported-version",
+                "Release not supported",
+                Quote.of(node.value()) + " runs release 1.1 or earlier, with which release 1.3 and later do not work",
+                "give every node release 1.2 first, and skip no release");
+    }
+
+    /**
+     * Refuses a member with another incarnation than {@code bound}, the one in the configuration. Released clients search
+     * this hint, and that of {@link #lostEntries}, for "remove the member and add it again", so those words must stay.
+     */
+    public static Refusal wiped(NodeId id, long bound, long other) {
+        if (bound == Member.NO_DISK) {
+            return lostEntries(id);
+        }
+        return new Refusal(
+                409,
+                WIPED,
+                "Member lost its data",
+                "member " + Quote.of(id.value()) + " has incarnation " + bound + ", but the node there now has " + other
+                        + ": its data directory was wiped or replaced, so its votes and its log are lost",
+                "start it with its old data, or remove the member and add it again");
+    }
+
+    /**
+     * Refuses a member that lost acknowledged entries. It has the code of a wiped member, because earlier releases know that
+     * code, and the remedy is the same.
+     */
+    private static Refusal lostEntries(NodeId id) {
+        return new Refusal(
+                409,
+                WIPED,
+                "Member forgot entries",
+                "member " + Quote.of(id.value())
+                        + " forgot entries that it had confirmed: it was started on an old copy"
+                        + " of its data, or its disk lost writes",
+                "remove the member and add it again, or replace it");
+    }
+
+    public static Refusal otherLog(NodeId sender, NodeId self) {
+        return new Refusal(
+                409,
+                OTHER_LOG,
+                "Member has another log",
+                Quote.of(sender.value()) + " and " + Quote.of(self.value())
+                        + " have different logs: a majority lost or deleted its data, and founded the cluster again; the"
+                        + " old data is untouched",
+                "to go back to it, stop the nodes of the new log, run 'raft-client recover --lost ID,…' with their"
+                        + " ids, and start them with an empty --data; to give it up, stop the nodes that have it,"
+                        + " move their data away, and start them again");
+    }
+
+    /** Returns whether the node that refuses knows other incarnations or another log, which shows that it has committed data. */
+    public boolean isForOtherData() {
+        return code.equals(WIPED) || code.equals(OTHER_LOG) || code.equals(NO_BACKUP);
+    }
+
+    /** Refuses a process that runs on a copy of the data of the member at {@code other}. */
+    public static Refusal copied(NodeId id, URI other) {
+        return new Refusal(
+                409,
+                COPIED,
+                "Copy of a member",
+                "member " + Quote.of(id.value()) + " runs at " + other
+                        + ", and this is another process with a copy of its data",
+                "stop this process; to move the member, stop it there first, then copy its data; a new member needs an"
+                        + " --id of its own, --join, and an empty --data");
+    }
+
+    /** Returns the same refusal without facts about this node and its cluster. */
+    public Refusal forNonMember() {
+        return new Refusal(
+                status,
+                code,
+                title,
+                "this node reports only to members what does not match",
+                "compare --id, --peers and --cluster of both nodes");
+    }
+
+    /** Returns whether another node than the intended one has responded. */
+    public boolean isFromWrongNode() {
+        return WRONG_NODE_CODES.contains(code);
+    }
+
+    /** Returns whether a Raft Lite node has written this refusal, rather than a proxy or another server. */
+    public boolean isFromNode() {
+        return !code.equals("not-a-node");
+    }
+
+    /** Returns why a call or a download has failed. Those go to a known node, so the hint to check its address is left out. */
+    public String reason() {
+        return isFromNode() ? message() : detail;
+    }
+
+    /** Returns whether the refusal may only mean that no link gets through to the peer, so that JSON may still work. */
+    public boolean isForLink() {
+        return !isFromNode() || !(isFromWrongNode() || CHANNEL_CODES.contains(code));
+    }
+
+    /** Refuses a plain request where all must be encrypted. */
+    public static Refusal notEncrypted() {
+        return new Refusal(
+                400,
+                NOT_ENCRYPTED,
+                "TLS is required",
+                "this node accepts only TLS",
+                "call it by https://; a node needs --tls-cert, --tls-key and --tls-ca for that");
+    }
+
+    public static Refusal notThatMember(String reason) {
+        return new Refusal(
+                403,
+                "not-that-member",
+                "Certificate of another node",
+                reason,
+                "give each node a certificate that names the host of its address, or its --id");
+    }
+
+    public static Refusal foreignCluster(String theirs, String ours) {
+        return new Refusal(
+                421,
+                "foreign-cluster",
+                "Message of another cluster",
+                "the message is of cluster " + Quote.of(theirs) + ", this node is of cluster " + Quote.of(ours),
+                "start all nodes of one cluster with the same --cluster name, the same --first-index and --restore, if any, and"
+                        + " the same members in --peers, all as URLs or all as ID=URL");
+    }
+
+    public static Refusal noBackup(NodeId sender, NodeId self) {
+        return new Refusal(
+                421,
+                NO_BACKUP,
+                "Founder lacks the backup",
+                Quote.of(self.value()) + " was started from a backup, and " + Quote.of(sender.value()) + " without one",
+                "start every founder with the same --restore and an empty --data; if the cluster has a leader, remove"
+                        + " the member, and start it with --join and an empty --data");
+    }
+
+    public static Refusal misdirected(NodeId called, NodeId self) {
+        return new Refusal(
+                421,
+                "misdirected",
+                "Message for another node",
+                "the message is for " + Quote.of(called.value()) + ", but this node is " + Quote.of(self.value()),
+                isAddress(called) == isAddress(self) ? otherId(called) : OTHER_FORM);
+    }
+
+    private static boolean isAddress(NodeId id) {
+        return id.value().startsWith("http://");
+    }
+
+    private static String otherId(NodeId called) {
+        return "let --peers of the sender call this node by that id, or start this node with --advertise "
+                + Quote.plain(called.value(), 255) + " if that is its address";
+    }
+
+    public static Refusal sameId(NodeId self) {
+        return new Refusal(
+                409,
+                "duplicate-id",
+                "Two nodes have one id",
+                "the sender has the id of this node, " + Quote.of(self.value()),
+                "give each node its own --id, and its own --advertise address");
+    }
+
+    public static Refusal sameName(String name, NodeId first, NodeId second) {
+        return new Refusal(
+                409,
+                "duplicate-name",
+                "Two nodes have one name",
+                "two nodes are named " + Quote.of(name) + ": " + Quote.of(first.value()) + " and "
+                        + Quote.of(second.value()),
+                "start one of them with another --id, and with the --data that it had");
+    }
+
+    public static Refusal tooLarge(int maxBytes) {
+        return new Refusal(
+                413,
+                "too-large",
+                "Message too large",
+                "the body is larger than " + maxBytes + " bytes",
+                "send fewer or smaller entries");
+    }
+
+    public static Refusal methodNotAllowed(String method, String path, String allowed) {
+        return new Refusal(
+                405,
+                "method-not-allowed",
+                "Method not allowed",
+                Quote.plain(method, 20) + " " + path + " is not allowed",
+                "use " + allowed);
+    }
+
+    public static Refusal needsUpgrade(String protocol) {
+        return new Refusal(
+                426,
+                "upgrade-required",
+                "Upgrade required",
+                "a stream between nodes is a connection of HTTP/1.1 that is upgraded to " + protocol,
+                "if a proxy is between the nodes, let it pass the headers Connection: upgrade and Upgrade: "
+                        + protocol);
+    }
+
+    /** Returns a refusal that the sender can do nothing about but wait. */
+    private static Refusal overloaded(String title, String detail) {
+        return new Refusal(503, "overloaded", title, detail, "try again later");
+    }
+
+    public static Refusal tooManyNonMembers() {
+        return overloaded("Too many streams", "too many nodes that are not members have streams to this node");
+    }
+
+    public static Refusal replaced() {
+        return new Refusal(
+                503,
+                "overloaded",
+                "Too many open requests",
+                "newer requests of the same sender replaced this one",
+                "send fewer at a time");
+    }
+
+    public static Refusal noMemory() {
+        return overloaded("No memory for the body", "too many large messages arrive at this node");
+    }
+
+    public static Refusal noSnapshot(EntryId last) {
+        return new Refusal(
+                404,
+                "no-snapshot",
+                "No such snapshot",
+                "this node has no snapshot of " + last + ", or no longer",
+                "wait for the leader to offer its latest one");
+    }
+
+    public static Refusal beyondTheEnd(long first, long sizeBytes) {
+        return new Refusal(
+                416,
+                "beyond-the-end",
+                "Range not satisfiable",
+                "the range starts at byte " + first + ", the snapshot has only " + sizeBytes + " bytes",
+                "ask for the whole");
+    }
+
+    public static Refusal unreadable(String reason) {
+        return new Refusal(500, "unreadable", "Snapshot cannot be read", "the snapshot cannot be read: " + reason, "");
+    }
+
+    public static Refusal notReady(String reason) {
+        return new Refusal(503, NOT_READY, "Snapshot is not ready", reason, "");
+    }
+
+    public static Refusal tooManyTransfers(int max) {
+        return overloaded("Too many transfers", "this node sends " + max + " snapshots already");
+    }
+
+    /** Refuses a channel for a group that does not run here, with the code that clients get for an unknown group. */
+    public static Refusal noGroup(String group, boolean isPlain) {
+        if (isPlain) {
+            return new Refusal(
+                    404,
+                    "no-group",
+                    "The node has no groups",
+                    "this node has no groups, so not " + Quote.of(group) + " either",
+                    "start all nodes of a cluster with groups, or all without");
+        }
+        return new Refusal(
+                503,
+                "no-group",
+                "The node does not serve this group",
+                "this node has not started the group " + Quote.of(group),
+                "start the group at this node");
+    }
+
+    public static Refusal stopping() {
+        return new Refusal(503, "node-stopping", "Node is stopping", "this node is stopping", "try again later");
+    }
+
+    /** Returns a refusal for a response that cannot come from a Raft Lite node. */
+    public static Refusal notANode(int status, String what) {
+        return new Refusal(
+                status,
+                "not-a-node",
+                "Not a node",
+                what,
+                "check that its address in --peers is that of a Raft Lite node");
+    }
+}

@@ -1,0 +1,104 @@
+package io.raftlite.http.peer;
+
+import io.raftlite.http.link.Network;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Checks whether other nodes accept new connections, which calls to a leader need. An open link does not show that: a
+ * firewall may block only new connections. All groups of a port share the probes, one at a time to each node.
+ *
+ * <p>Thread-safe. No method waits for the network.
+ */
+public final class PortProbes {
+    /** What the probes have shown. */
+    enum Verdict {
+        UNKNOWN,
+        REACHABLE,
+        /** At least two probes in a row have failed, for an election timeout or longer. */
+        UNREACHABLE
+    }
+
+    /** Members come and go, so the results are dropped beyond this number of nodes. */
+    private static final int MAX_NODES = 1_024;
+
+    private final class Port {
+        private boolean isInFlight;
+        /** The result of the latest probe. */
+        private CompletableFuture<Boolean> accepts = CompletableFuture.completedFuture(true);
+
+        private Verdict verdict = Verdict.UNKNOWN;
+        private boolean hasFailed;
+        private long failingSinceNanos;
+        private long endedNanos = network.nanoTime() - electionTimeoutNanos;
+    }
+
+    private final Network network;
+    private final long electionTimeoutNanos;
+    private final Map<URI, Port> ports = new HashMap<>();
+
+    public PortProbes(Network network, Duration electionTimeout) {
+        this.network = network;
+        this.electionTimeoutNanos = electionTimeout.toNanos();
+    }
+
+    /** Returns what recent probes have shown about the node at an address, and starts another one if that is due. */
+    synchronized Verdict check(URI address) {
+        URI node = address.resolve("/");
+        if (ports.size() >= MAX_NODES && !ports.containsKey(node)) {
+            ports.values().removeIf(other -> !other.isInFlight);
+        }
+        Port port = ports.computeIfAbsent(node, unused -> new Port());
+        boolean wasAccepted = port.verdict == Verdict.REACHABLE;
+        // A success stays valid until all groups have seen it; they ask twice in each election timeout.
+        if (network.nanoTime() - port.endedNanos >= (wasAccepted ? electionTimeoutNanos : electionTimeoutNanos / 4)) {
+            probe(address, port);
+        }
+        return port.verdict;
+    }
+
+    /** Completes with whether a node accepts connections; without a probe, unless the latest one has failed. */
+    public synchronized CompletableFuture<Boolean> hasRecovered(URI address) {
+        Port port = ports.get(address.resolve("/"));
+        if (port == null || !port.hasFailed) {
+            return CompletableFuture.completedFuture(true);
+        }
+        probe(address, port);
+        return port.accepts.copy();
+    }
+
+    private void probe(URI address, Port port) {
+        if (port.isInFlight) {
+            return;
+        }
+        long now = network.nanoTime();
+        boolean isFirst = !port.hasFailed || now - port.endedNanos > electionTimeoutNanos;
+        if (isFirst) {
+            port.verdict = Verdict.UNKNOWN;
+            port.failingSinceNanos = now;
+        }
+        try {
+            CompletableFuture<Boolean> probe = network.probe(address);
+            port.isInFlight = true;
+            port.accepts = probe.handle((isAccepted, bug) -> ended(port, bug == null && isAccepted, isFirst));
+        } catch (RejectedExecutionException closing) {
+            // The node is closing, so the result is not needed.
+        }
+    }
+
+    private synchronized boolean ended(Port port, boolean isAccepted, boolean isFirst) {
+        port.isInFlight = false;
+        port.hasFailed = !isAccepted;
+        port.endedNanos = network.nanoTime();
+        if (isAccepted) {
+            port.verdict = Verdict.REACHABLE;
+        } else if (!isFirst && port.endedNanos - port.failingSinceNanos >= electionTimeoutNanos) {
+            port.verdict = Verdict.UNREACHABLE;
+        }
+        return isAccepted;
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftlite.http.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RefusalTest {
+    private static final NodeId URL = NodeId.of("http://localhost:5001");
+
+    @Test
+    void the_hint_for_another_address_names_the_flag_to_fix() {
+        assertThat(Refusal.misdirected(NodeId.of("http://127.0.0.1:5001"), URL).hint())
+                .isEqualTo("let --peers of the sender call this node by that id, or start this node with --advertise"
+                        + " http://127.0.0.1:5001 if that is its address");
+    }
+
+    @Test
+    void the_hint_for_mixed_forms_of_peers_asks_for_one_form() {
+        String oneForm = "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
+
+        assertThat(Refusal.misdirected(NodeId.of("B"), URL).hint()).isEqualTo(oneForm);
+        assertThat(Refusal.misdirected(URL, NodeId.of("B")).hint()).isEqualTo(oneForm);
+    }
+
+    @Test
+    void the_hint_for_lost_data_keeps_the_words_that_released_clients_search_for() {
+        assertThat(List.of(Refusal.wiped(URL, 7, 1), Refusal.wiped(URL, Member.NO_DISK, 1)))
+                .extracting(Refusal::message)
+                .allMatch(message -> message.contains("remove the member and add it again"));
+    }
+}
