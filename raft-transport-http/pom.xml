@@ -115,8 +115,9 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
                         <configuration>
-                            <!-- As an automatic module, a part of the sources would not see all of the JDK. -->
+                            <!-- These files need the whole JDK and the other sources, which the plugin does not add. -->
                             <legacyMode>true</legacyMode>
+                            <additionalOptions>-sourcepath "${project.build.sourceDirectory}"</additionalOptions>
                             <sourceFileIncludes>
                                 <include>io/raftlite/http/*.java</include>
                             </sourceFileIncludes>
