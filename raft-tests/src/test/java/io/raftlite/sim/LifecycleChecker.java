@@ -285,18 +285,16 @@ final class LifecycleChecker {
 
     /** Returns whether a disk still has a copy, wherever its directory is. */
     private static boolean isOnDisk(GroupCopy copy) {
-        MemoryVolume volume = copy.host.volume();
-        for (Path file : volume.tree(MemoryVolume.DATA)) {
-            try {
-                if (file.endsWith("identity")
-                        && new String(volume.bytes(file), StandardCharsets.UTF_8).contains("=" + copy.incarnation)) {
-                    return true;
-                }
-            } catch (NoSuchFileException impossible) {
-                throw new IllegalStateException(impossible);
-            }
+        return copy.host.volume().tree(MemoryVolume.DATA).stream()
+                .anyMatch(file -> file.endsWith("identity") && isIdentityOf(copy, file));
+    }
+
+    private static boolean isIdentityOf(GroupCopy copy, Path file) {
+        try {
+            return new String(copy.host.volume().bytes(file), StandardCharsets.UTF_8).contains("=" + copy.incarnation);
+        } catch (NoSuchFileException gone) {
+            return false;
         }
-        return false;
     }
 
     /** Returns whether all voters of a group still have their copies, at nodes for which the catalog waits. */
@@ -310,8 +308,9 @@ final class LifecycleChecker {
                                         .isPresent());
     }
 
+    /** A later group with the same name may have the directory by now. */
     private static boolean isInPlace(GroupCopy copy) {
-        return copy.host.volume().exists(directory(copy.group.name).resolve("identity"));
+        return isIdentityOf(copy, directory(copy.group.name).resolve("identity"));
     }
 
     /** Called once a second. */
