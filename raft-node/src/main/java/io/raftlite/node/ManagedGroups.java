@@ -577,6 +577,11 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     }
 
     @Override
+    public Set<String> copies() {
+        return new TreeSet<>(known.keySet());
+    }
+
+    @Override
     public CompletableFuture<Catalog.State> read() {
         return catalog.served().calls().read(NodeStateMachine.BARRIER).thenApply(applied -> state());
     }

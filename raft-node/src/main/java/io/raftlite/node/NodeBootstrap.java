@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
@@ -71,6 +72,8 @@ final class NodeBootstrap {
     private static Birth learn(NodeConfig config, PeerApiClient peers) throws NodeException {
         URI contact = config.join().orElseThrow();
         try {
+            // The contact may create or delete a run-time group between the requests.
+            requireFixed(config, contact, peers);
             Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
             requireFixed(config, contact, peers);
             return birth;
@@ -100,8 +103,10 @@ final class NodeBootstrap {
             return;
         }
         // A recovery changes the cluster id, so the name counts. A copy that was deleted or moved away may still run at
-        // the contact.
-        if (has(catalog, "groups", "name", group) || has(catalog, "leftovers", "group", group)) {
+        // the contact, also one that the catalog has forgotten. Release 1.2 does not name those.
+        boolean isUnlisted =
+                catalog.has("unlisted") && catalog.getAsJsonArray("unlisted").contains(new JsonPrimitive(group));
+        if (isUnlisted || has(catalog, "groups", "name", group) || has(catalog, "leftovers", "group", group)) {
             throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
                     + " program can start it by itself; delete that one, or rename this one");
         }

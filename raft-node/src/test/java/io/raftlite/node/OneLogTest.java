@@ -11,7 +11,10 @@ import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,6 +252,31 @@ class OneLogTest {
         RaftNode fixed = startGroups("A", alone("A", QUICK)).group("orders", new Sum());
 
         assertThat(add(fixed, 2)).isEqualTo(3);
+    }
+
+    @Test
+    void a_fixed_group_does_not_join_a_copy_that_the_catalog_has_forgotten() throws Exception {
+        startGroups("A", alone("A", QUICK));
+        startGroups("B", joining("B"));
+        awaitVoters(catalog("B"), 2);
+        done(nodes.get("A").create("orders", "sum", Set.of("A", "B"), WAIT));
+        done(nodes.get("A").remove("orders", WAIT));
+        URI listing = urls.get("A").resolve("/api/v1/groups");
+        await().atMost(WAIT).until(() -> {
+            try (InputStream body = listing.toURL().openStream()) {
+                return new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("\"leftovers\":[]");
+            }
+        });
+        nodes.get("A").close();
+        Path groups = directory.resolve("A/groups");
+        try (DirectoryStream<Path> trash = Files.newDirectoryStream(groups, ".trash-orders.*")) {
+            Files.move(trash.iterator().next(), groups.resolve("orders"));
+        }
+        startGroups("A", alone("A", QUICK));
+
+        RaftGroups joiner = startGroups("C", joining("C"));
+
+        assertThatThrownBy(() -> joiner.group("orders", new Sum())).hasMessageContaining("was created at run time");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftlite.node.catalog;
 
 import io.raftlite.Status;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -16,6 +17,9 @@ public interface CatalogGroup {
 
     /** Returns the catalog as far as this node has applied it, which may be stale. */
     Catalog.State state();
+
+    /** Returns the names of the run-time groups of which this node has data, whatever the catalog says. */
+    Set<String> copies();
 
     /** Reads the catalog linearizably. */
     CompletableFuture<Catalog.State> read();

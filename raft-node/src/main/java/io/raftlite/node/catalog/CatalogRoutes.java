@@ -70,6 +70,11 @@ public final class CatalogRoutes {
                                 .map(group -> describe(state, group))
                                 .toList())
                 .put("leftovers", leftovers(state, state.leftovers()))
+                .put(
+                        "unlisted",
+                        admin.catalog().copies().stream()
+                                .filter(name -> state.group(name).isEmpty())
+                                .toList())
                 .response());
     }
 

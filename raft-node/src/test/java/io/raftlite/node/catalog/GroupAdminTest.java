@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,11 @@ class GroupAdminTest {
         @Override
         public Status status() {
             return FakeCallContext.status(NodeId.of("A"), Status.RoleName.FOLLOWER, NodeId.NONE);
+        }
+
+        @Override
+        public Set<String> copies() {
+            return Set.of();
         }
 
         @Override
