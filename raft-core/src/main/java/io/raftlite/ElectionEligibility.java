@@ -15,6 +15,9 @@ final class ElectionEligibility {
     /** Since when this server, with priority 0 and without a leader, refuses voters because its log is more complete. */
     private long blocksSinceNanos = NEVER;
 
+    /** Whether no other server can found the log, and no leader of the founded log has contacted this one yet. */
+    private boolean isOnlyFounder;
+
     ElectionEligibility(Server server) {
         this.server = server;
     }
@@ -25,11 +28,12 @@ final class ElectionEligibility {
         copy.contacted = contacted;
         copy.contactNanos = contactNanos;
         copy.blocksSinceNanos = blocksSinceNanos;
+        copy.isOnlyFounder = isOnlyFounder;
         return copy;
     }
 
     void hash(StateHash hash, long now) {
-        hash.add(parked).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
+        hash.add(parked).add(isOnlyFounder).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
     }
 
     /**
@@ -51,9 +55,19 @@ final class ElectionEligibility {
         }
     }
 
+    /** See {@link Raft#markOnlyFounder}. */
+    void markOnlyFounder() {
+        isOnlyFounder = server.config().priority() == 0 && !isFounded();
+    }
+
+    private boolean isFounded() {
+        return server.founding().committedId() != LogId.NONE;
+    }
+
     /**
-     * Returns whether this server has priority 0, and must lead for a moment, because its log has kept the others from winning for
-     * two election timeouts. A priority only decides who asks for votes, so no guarantee depends on it.
+     * Returns whether this server has priority 0, and must lead for a moment: because no other can found the log, or because its log
+     * has kept the others from winning for two election timeouts. A priority only decides who asks for votes, so no guarantee depends
+     * on it.
      *
      * <pre>
      *   A   1 2   was the leader, and is down
@@ -62,7 +76,8 @@ final class ElectionEligibility {
      * </pre>
      */
     boolean isLastResort(long now) {
-        return blocksSinceNanos != NEVER && now - blocksSinceNanos >= 2 * server.electionTimeoutNanos();
+        return isOnlyFounder
+                || (blocksSinceNanos != NEVER && now - blocksSinceNanos >= 2 * server.electionTimeoutNanos());
     }
 
     /**
@@ -164,6 +179,7 @@ final class ElectionEligibility {
         parked = false;
         contacted = true;
         blocksSinceNanos = NEVER;
+        isOnlyFounder = isOnlyFounder && !isFounded();
         contactNanos = now;
     }
 

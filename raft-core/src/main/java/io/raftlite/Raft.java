@@ -96,6 +96,14 @@ public final class Raft {
     }
 
     /**
+     * Records that no other member can found the log. Even with priority 0, this server then starts elections until the log is
+     * founded, and hands over as soon as another voter has caught up.
+     */
+    public void markOnlyFounder() {
+        server.eligibility().markOnlyFounder();
+    }
+
+    /**
      * Writes the commit index now. Otherwise it is written with the next entry, so a server that restarts without a leader does not
      * apply its last entries.
      */

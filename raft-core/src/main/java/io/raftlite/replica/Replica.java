@@ -245,6 +245,11 @@ public final class Replica {
         calls.run(raft::markWiped);
     }
 
+    /** See {@link Raft#markOnlyFounder}. */
+    public void markOnlyFounder() {
+        calls.run(raft::markOnlyFounder);
+    }
+
     /** See {@link Raft#persistCommitIndex}. */
     public void persistCommitIndex() {
         calls.run(raft::persistCommitIndex);

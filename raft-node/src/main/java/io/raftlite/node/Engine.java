@@ -118,14 +118,6 @@ final class Engine implements ReplicaInternals {
     private boolean defersSnapshots;
     private volatile int sessions;
     private volatile boolean holdsElections;
-
-    /**
-     * Whether this member starts elections until the log is founded, although its node has priority 0. In a group that is created
-     * from a backup, only the member that has read the file can found the log.
-     */
-    private final boolean mustFound;
-
-    private volatile boolean hasFounded;
     private Configuration published = Configuration.EMPTY;
 
     Engine(
@@ -174,12 +166,6 @@ final class Engine implements ReplicaInternals {
         SystemClock clock = new SystemClock();
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
-        this.mustFound = isFromBackup
-                && config.tuning().priority() == 0
-                && recovered.base().index() > 0
-                && recovered.base().configurationIndex() == 0
-                && recovered.base().configuration().recoveries() == 0
-                && directory.filter(DataDirectory::needsAllVotes).isEmpty();
         MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes)));
         this.snapshots = directory
@@ -224,6 +210,14 @@ final class Engine implements ReplicaInternals {
                 .filter(data -> host.recovery().holdsElections(config, data))
                 .isPresent();
         replica.limitPriority(priorityLimit());
+        // In a group that is created from a backup, only the member that has read the file can found the log.
+        if (isFromBackup
+                && recovered.base().index() > 0
+                && recovered.base().configurationIndex() == 0
+                && recovered.base().configuration().recoveries() == 0
+                && directory.filter(DataDirectory::needsAllVotes).isEmpty()) {
+            replica.markOnlyFounder();
+        }
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
         founding.start(replica);
         transport.onCalledWiped(founding::calledWiped);
@@ -243,7 +237,7 @@ final class Engine implements ReplicaInternals {
     }
 
     int priorityLimit() {
-        return holdsElections || hasFounded ? 0 : drain.priorityLimit();
+        return holdsElections ? 0 : drain.priorityLimit();
     }
 
     /** Keeps this member from starting elections, or ends that; it still votes. */
@@ -304,7 +298,7 @@ final class Engine implements ReplicaInternals {
                 .sleeps(quiesces)
                 .joined(birth.initial().members().isEmpty())
                 .leaseReads(config.tuning().leaseReads())
-                .priority(mustFound ? 1 : config.tuning().priority())
+                .priority(config.tuning().priority())
                 .snapshotBytes(config.tuning().snapshotBytes())
                 .maxCommandBytes(Calls.MAX_ENTRY_BYTES)
                 .logCacheBytes(cacheBytes)
@@ -325,10 +319,6 @@ final class Engine implements ReplicaInternals {
         }
         transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
         transport.log(status);
-        if (mustFound && !hasFounded && status.logId() != 0) {
-            hasFounded = true;
-            replica.limitPriority(priorityLimit());
-        }
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
             cacheBytes = share;

@@ -3,6 +3,7 @@ package io.raftlite.node;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
@@ -192,7 +193,7 @@ class StartFromBackupTest {
     }
 
     @Test
-    void a_node_with_priority_0_founds_the_group_whose_backup_it_has_read() throws Exception {
+    void a_node_with_priority_0_founds_the_group_whose_backup_it_has_read_and_hands_over() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         try (RaftGroups reader = RaftGroups.builder(founder("A").priority(0).build())
                         .kind("sum", name -> new Sum())
@@ -203,7 +204,12 @@ class StartFromBackupTest {
             assertThat(reader.create("g", "sum", Set.of(), file, Duration.ofMinutes(1)))
                     .isTrue();
 
-            assertThat(add(other.find("g").orElseThrow(), 1)).isEqualTo(6);
+            RaftNode successor = other.find("g").orElseThrow();
+            await().atMost(Duration.ofMinutes(1)).until(() -> successor.status().isLeader());
+            assertThat(add(successor, 1)).isEqualTo(6);
+            assertThat(reader.find("g").orElseThrow().engine().priorityLimit())
+                    .as("a limit of 0 would keep it from being the last resort")
+                    .isPositive();
         }
     }
 
