@@ -1,5 +1,7 @@
 package io.raftlite;
 
+import java.util.List;
+
 /**
  * Decides whether a server may start an election. Knows when a leader last contacted this server, and whether the
  * server was removed.
@@ -39,13 +41,17 @@ final class ElectionEligibility {
     /**
      * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0, was not
      * removed, and is bound by no lease promise. The configured priority does not count if only the most complete log can win: during
-     * a {@link Recovery}, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds back a copy that
-     * may be outdated.
+     * a {@link Recovery}, as the only voter, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds
+     * back a copy that may be outdated.
      */
     boolean mayCampaign(long now) {
-        boolean isNeeded = server.recovery().isInProgress() || isLastResort(now);
+        boolean isNeeded = server.recovery().isInProgress() || isOnlyVoter() || isLastResort(now);
         boolean isWilling = (isNeeded ? server.priorityLimit() : server.priority()) > 0;
         return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
+    }
+
+    private boolean isOnlyVoter() {
+        return server.configuration().voters().equals(List.of(server.self()));
     }
 
     /** Records that a voter's pre-vote is refused only because our log is more complete. */

@@ -311,6 +311,16 @@ class TransferTest {
     }
 
     @Test
+    void the_only_voter_leads_even_with_priority_0() {
+        TestServer server = TestServer.of(settings().priority(0).build(), 1, 1, NodeId.NONE, 1);
+
+        server.advance(Duration.ofSeconds(3));
+        server.runUntilIdle();
+
+        assertThat(server.status().role()).isEqualTo(RoleName.LEADER);
+    }
+
+    @Test
     void a_lower_priority_waits_longer() {
         TestServer server = TestServer.of(settings().priority(50).build(), 3, 1, NodeId.NONE, 1);
 
