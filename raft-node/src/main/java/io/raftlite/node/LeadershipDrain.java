@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,16 +50,21 @@ final class LeadershipDrain implements DrainRoutes.Node {
     /** A running group; that of a plain node has an empty name. */
     record Group(String name, Engine engine, NodeCalls callContext) {}
 
+    /** What this node had applied in a group a moment ago. Under load, no follower reports the leader's present index. */
+    private record Mark(long appliedIndex, long nanos) {}
+
     private static final Logger logger = LoggerFactory.getLogger(LeadershipDrain.class);
     private static final String FILE = "drained";
     private static final int PRIORITY = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final int BACKOFF_TIMEOUTS = 5;
+    private static final int MARK_TIMEOUTS = 2;
 
     private final NodeConfig config;
     private final DiskBudget disk;
     private final PeerApiClient peers;
     private final Set<Group> groups = ConcurrentHashMap.newKeySet();
+    private final Map<Group, Mark> marks = new ConcurrentHashMap<>();
     private final SerialTask task;
     private volatile boolean isDrained;
     private volatile long nextNanos = System.nanoTime();
@@ -78,6 +84,7 @@ final class LeadershipDrain implements DrainRoutes.Node {
 
     void remove(Group group) {
         groups.remove(group);
+        marks.remove(group);
     }
 
     /** Reads the flag on the group's loop, so that the last change wins. */
@@ -107,6 +114,7 @@ final class LeadershipDrain implements DrainRoutes.Node {
             store(drained);
         }
         isDrained = drained;
+        marks.clear();
         nextNanos = System.nanoTime();
         logger.info("{} [LEADER] {}", config.name(), drained ? "is drained" : "takes leaderships again");
         groups.forEach(this::limitPriority);
@@ -176,8 +184,10 @@ final class LeadershipDrain implements DrainRoutes.Node {
         }
         Successors successors = new Successors(config, this::ask);
         List<CompletableFuture<?>> transfers = new ArrayList<>();
-        for (Group group : led().toList()) {
-            NodeId successor = successors.of(group.engine);
+        List<Group> led = led().toList();
+        marks.keySet().retainAll(Set.copyOf(led));
+        for (Group group : led) {
+            NodeId successor = successors.of(group.engine, recentlyApplied(group));
             if (!successor.isNone() && group.engine.status().transferTarget().isNone()) {
                 transfers.add(group.callContext.execute(new Call.Transfer(successor)));
             }
@@ -190,5 +200,15 @@ final class LeadershipDrain implements DrainRoutes.Node {
                     logger.info("{} [LEADER] could not transfer a leadership: {}", config.name(), failure.getMessage());
                     return null;
                 });
+    }
+
+    /** Returns what a successor must have applied. A drain can wait, and a leader that lags serves nobody until it has caught up. */
+    private long recentlyApplied(Group group) {
+        Mark now = new Mark(group.engine.status().appliedIndex(), System.nanoTime());
+        Mark before = marks.computeIfAbsent(group, unused -> now);
+        if (now.nanos - before.nanos >= MARK_TIMEOUTS * config.electionTimeout().toNanos()) {
+            marks.put(group, now);
+        }
+        return before.appliedIndex;
     }
 }

@@ -167,7 +167,7 @@ final class Shutdown {
                     && status.isLeader()
                     && status.configuration().voters().size() > 1) {
                 // If no node takes leaderships, the core chooses: any voter is better than an election.
-                NodeId successor = willing.of(group.engine);
+                NodeId successor = willing.of(group.engine, 0);
                 successors.add(group.engine.await(
                         next -> !next.isLeader() && !next.leader().isNone(), timeout));
                 var unused = group.callContext.execute(new Call.Transfer(successor));

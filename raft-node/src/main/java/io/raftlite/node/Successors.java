@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Chooses the next leaders for one planned handover of a node's groups. Asks each other node at most once. Not thread-safe. */
+/**
+ * Chooses the next leaders for one planned handover of a node's groups. The core can choose too, but knows neither which nodes take
+ * leaderships nor where the other groups go. Asks each other node at most once. Not thread-safe.
+ */
 final class Successors {
     /** Under load, the slower follower always lacks some committed entries. */
     private static final long MAX_LAG = 10_000;
@@ -25,11 +28,19 @@ final class Successors {
         this.ask = ask;
     }
 
-    /** Returns a voter that can serve the group, at a node that takes leaderships; {@link NodeId#NONE} if there is none. Blocks. */
-    NodeId of(Engine group) {
-        List<NodeId> best = mostAdvanced(group.status(), timeoutNanos, id -> group.address(id)
-                .filter(this::takesLeadership)
-                .isPresent());
+    /**
+     * Returns a voter that can serve the group, at a node that takes leaderships; {@link NodeId#NONE} if there is none. Blocks.
+     *
+     * @param minAppliedIndex what the voter must have applied; 0 if the handover cannot wait
+     */
+    NodeId of(Engine group, long minAppliedIndex) {
+        List<NodeId> best = mostAdvanced(
+                group.status(),
+                timeoutNanos,
+                peer -> appliedIndex(peer) >= minAppliedIndex
+                        && group.address(peer.id())
+                                .filter(this::takesLeadership)
+                                .isPresent());
         return best.isEmpty() ? NodeId.NONE : best.get(chosen++ % best.size());
     }
 
@@ -40,13 +51,13 @@ final class Successors {
     }
 
     /** Returns the willing voters that have applied most. A new leader serves only after it has applied its whole log. */
-    static List<NodeId> mostAdvanced(Status status, long timeoutNanos, Predicate<NodeId> isWilling) {
+    static List<NodeId> mostAdvanced(Status status, long timeoutNanos, Predicate<Status.Peer> isWilling) {
         List<Status.Peer> able = status.peers().stream()
-                .filter(peer -> status.configuration().isVoter(peer.id())
+                .filter(peer -> status.configuration().isIncomingVoter(peer.id())
                         && peer.silenceNanos() < timeoutNanos
                         && !peer.installing()
                         && peer.matchIndex() >= status.commitIndex() - MAX_LAG
-                        && isWilling.test(peer.id()))
+                        && isWilling.test(peer))
                 .toList();
         long most = able.stream().mapToLong(Successors::appliedIndex).max().orElse(0);
         return able.stream()

@@ -46,14 +46,14 @@ class SuccessorsTest {
     void a_voter_that_lags_in_applying_is_passed_over() {
         Status status = leader(peer(B, 20, 0), peer(C, 100, 0));
 
-        assertThat(Successors.mostAdvanced(status, TIMEOUT_NANOS, id -> true)).containsExactly(C);
+        assertThat(Successors.mostAdvanced(status, TIMEOUT_NANOS, peer -> true)).containsExactly(C);
     }
 
     @Test
     void equal_voters_share_the_groups() {
         Status status = leader(peer(B, 100, 0), peer(C, 100, 0));
 
-        assertThat(Successors.mostAdvanced(status, TIMEOUT_NANOS, id -> true)).containsExactly(B, C);
+        assertThat(Successors.mostAdvanced(status, TIMEOUT_NANOS, peer -> true)).containsExactly(B, C);
     }
 
     @Test
@@ -61,7 +61,9 @@ class SuccessorsTest {
         Status silent = leader(peer(B, 99, 0), peer(C, 100, TIMEOUT_NANOS));
         Status unwilling = leader(peer(B, 99, 0), peer(C, 100, 0));
 
-        assertThat(Successors.mostAdvanced(silent, TIMEOUT_NANOS, id -> true)).containsExactly(B);
-        assertThat(Successors.mostAdvanced(unwilling, TIMEOUT_NANOS, B::equals)).containsExactly(B);
+        assertThat(Successors.mostAdvanced(silent, TIMEOUT_NANOS, peer -> true)).containsExactly(B);
+        assertThat(Successors.mostAdvanced(
+                        unwilling, TIMEOUT_NANOS, peer -> peer.id().equals(B)))
+                .containsExactly(B);
     }
 }

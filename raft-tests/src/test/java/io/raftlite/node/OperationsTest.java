@@ -8,16 +8,21 @@ import io.raftlite.NodeId;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.FreePorts;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -167,6 +172,53 @@ class OperationsTest {
             assertThat(client.admin().drain("A", WAIT)).isTrue();
             eventually(() -> b.status().isLeader());
         }
+    }
+
+    @Test
+    void a_drained_node_keeps_leading_until_its_only_successor_has_applied_the_log() throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        NodeConfig ofB = NodeConfig.builder("shop", "B", members)
+                .priority(1)
+                .data(directory.resolve("B"))
+                .build();
+        try (RaftNode a = RaftNode.start(config("A"), new Waiting(CompletableFuture.completedFuture(null)));
+                RaftNode b = RaftNode.start(ofB, new Waiting(unblocked))) {
+            try {
+                a.ready().join();
+                if (!a.status().isLeader()) {
+                    a.transferLeadership(NodeId.of("A")).join();
+                }
+                a.submit(ByteBuffer.allocate(1)).join();
+
+                assertThat(client.admin().drain("A", Duration.ofSeconds(2))).isFalse();
+                a.submit(ByteBuffer.allocate(1)).join();
+            } finally {
+                unblocked.complete(null);
+            }
+            eventually(() -> b.status().isLeader());
+        }
+    }
+
+    /** A machine without state, whose commands wait for a future. */
+    private record Waiting(CompletableFuture<Void> unblocked) implements StateMachine {
+        @Override
+        public ByteBuffer apply(long index, ByteBuffer command) {
+            unblocked.join();
+            return command;
+        }
+
+        @Override
+        public ByteBuffer query(ByteBuffer query) {
+            return query;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(InputStream in) {}
     }
 
     @Test
