@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /** Copies one request to another node, and its response back to the client. Both bodies may have any size; neither is stored. */
-final class ForwardedRequest {
+final class ForwardedRequest implements TargetMonitor.Request {
 
     /** The header that limits further hops; see {@link RequestForwarder}. */
     static final String HOPS = "Raft-Forward";
@@ -63,6 +63,7 @@ final class ForwardedRequest {
     private final String certificate;
     private final AtomicLong receivedBytes = new AtomicLong();
     private volatile @Nullable Call call;
+    private volatile boolean hasResponse;
     private boolean isSent;
 
     /**
@@ -92,7 +93,14 @@ final class ForwardedRequest {
                 .build();
     }
 
-    private void cancel() {
+    /** The bodies have timeouts of their own. */
+    @Override
+    public boolean isWaiting() {
+        return !hasResponse && exchange.isRequestComplete();
+    }
+
+    @Override
+    public void cancel() {
         Call open = call;
         if (open != null) {
             open.cancel();
@@ -110,11 +118,13 @@ final class ForwardedRequest {
         Call open = client.newCall(request);
         call = open;
         try (Response response = open.execute()) {
+            hasResponse = true;
             copy(response);
             return response.code() != StatusCodes.SERVICE_UNAVAILABLE;
         } catch (IOException failure) {
             String detail = "the request was forwarded to " + target.host() + ":" + target.port()
-                    + ", which has not responded: " + failure.getMessage();
+                    + ", which has not responded"
+                    + (open.isCanceled() ? "" : ": " + failure.getMessage());
             refuse(
                     isSent && request.body() != null
                             ? Problem.OUTCOME_UNKNOWN.response(detail, context)

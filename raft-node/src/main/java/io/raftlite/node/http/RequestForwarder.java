@@ -81,9 +81,7 @@ public final class RequestForwarder implements AutoCloseable {
     private static final int MAX_REQUESTS = 1_024;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int MAX_REMEMBERED = 4_096;
+    private static final Duration CHECK_PERIOD = Duration.ofSeconds(2);
     private static final int MAX_IDLE = 32;
     private static final int IDLE_MILLIS = 500;
 
@@ -104,8 +102,7 @@ public final class RequestForwarder implements AutoCloseable {
     private final ByteBudget slots = new ByteBudget(
             Math.min(MAX_REQUESTS, MemoryPlan.ofProcess().bytes(MemoryPlan.Part.RESPONSES) / 3 / REQUEST_BYTES));
 
-    /** When each base last passed a probe. */
-    private final Map<HttpUrl, Long> probedNanos = new ConcurrentHashMap<>();
+    private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
     /** @param certificate returns the {@code Authorization} that identifies a client without one by its certificate */
     public RequestForwarder(Security security, Function<HttpServerExchange, String> certificate) {
@@ -183,7 +180,7 @@ public final class RequestForwarder implements AutoCloseable {
         if (entry == null || url == null || hops(exchange).equals(NO_HOP)) {
             return false;
         }
-        HttpUrl port = url.newBuilder().encodedPath("/").query(null).build();
+        HttpUrl port = TargetMonitor.port(url);
         entry.forwarder.forward(exchange, entry, List.of(new Target(port, url)), NO_HOP, () -> redirect);
         return true;
     }
@@ -251,11 +248,14 @@ public final class RequestForwarder implements AutoCloseable {
         exchange.dispatch(THREADS, () -> {
             try (slot;
                     memory) {
-                Optional<Target> target = find(targets);
+                Optional<Target> target = monitor.find(targets, Target::base);
                 if (target.isEmpty()) {
                     request.refuse(refusal.get());
-                } else if (!request.send(client.get(), target.get().url, refusal, entry.context)) {
-                    probedNanos.remove(target.get().base);
+                } else {
+                    monitor.send(
+                            target.get().base,
+                            request,
+                            () -> request.send(client.get(), target.get().url, refusal, entry.context));
                 }
             } catch (RuntimeException failure) {
                 logger.warn("cannot forward a request target={}", targets.get(0).base, failure);
@@ -264,46 +264,14 @@ public final class RequestForwarder implements AutoCloseable {
         });
     }
 
-    /**
-     * Returns a target that responds; the one that did so last comes first. A body can be sent only once, and a paused node would
-     * hold a thread for each request, with an unknown outcome. So a target must have passed a probe within the last second.
-     */
-    private Optional<Target> find(List<Target> targets) {
-        long begunNanos = System.nanoTime();
-        List<Map.Entry<Target, Long>> byAge = targets.stream()
-                .map(target -> Map.entry(target, ageNanos(target.base, begunNanos)))
-                .sorted(Map.Entry.comparingByValue())
-                .toList();
-        for (Map.Entry<Target, Long> next : byAge) {
-            if (next.getValue() < FRESH_NANOS
-                    || (System.nanoTime() - begunNanos < SEARCH_NANOS && probe(next.getKey().base))) {
-                return Optional.of(next.getKey());
-            }
-        }
-        return Optional.empty();
-    }
-
-    private long ageNanos(HttpUrl base, long nowNanos) {
-        Long probed = probedNanos.get(base);
-        return probed == null ? Long.MAX_VALUE : nowNanos - probed;
-    }
-
     /** Returns whether a group runs, or a port responds at all: a node that has halted still reports why. */
     private boolean probe(HttpUrl base) {
         Request request = new Request.Builder().url(base + "livez").build();
         try (Response response = probes.get().newCall(request).execute()) {
-            if (response.isSuccessful() || base.encodedPath().equals("/")) {
-                if (probedNanos.size() >= MAX_REMEMBERED) {
-                    probedNanos.clear();
-                }
-                probedNanos.put(base, System.nanoTime());
-                return true;
-            }
+            return response.isSuccessful() || base.encodedPath().equals("/");
         } catch (IOException unreachable) {
-            // The caller tries another node.
+            return false;
         }
-        probedNanos.remove(base);
-        return false;
     }
 
     /** Cancels the requests that wait for a response. */
