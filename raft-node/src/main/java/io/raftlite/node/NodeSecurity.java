@@ -49,9 +49,12 @@ final class NodeSecurity implements AutoCloseable {
         this.config = config;
         this.tls = tls;
         this.tokens = readTokens(config);
-        this.peers = new PeerApiClient(calls(), tokens);
+        // An election timeout has ten round trips, and a request on a new connection takes up to four.
+        this.peers = new PeerApiClient(calls(), tokens, config.electionTimeout().dividedBy(2));
         this.forwarder = new RequestForwarder(
-                calls(), request -> AuthenticationFilter.forwarded(tokens, Security.names(request)));
+                calls(),
+                peers.atLeast(RequestForwarder.PROBE_TIMEOUT),
+                request -> AuthenticationFilter.forwarded(tokens, Security.names(request)));
     }
 
     private static Optional<TokenFile> readTokens(NodeConfig config) throws NodeException {

@@ -15,9 +15,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -50,6 +48,9 @@ import org.xnio.IoUtils;
  */
 public final class RequestForwarder implements AutoCloseable {
 
+    /** How long the probe of a node nearby may take. */
+    public static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
     private static final Logger logger = LoggerFactory.getLogger(RequestForwarder.class);
 
     private static final String PREFIX = "/api/v1/forward/";
@@ -80,7 +81,6 @@ public final class RequestForwarder implements AutoCloseable {
     /** Each request blocks a thread. */
     private static final int MAX_REQUESTS = 1_024;
 
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(2);
     private static final int MAX_IDLE = 32;
     private static final int IDLE_MILLIS = 500;
@@ -105,9 +105,10 @@ public final class RequestForwarder implements AutoCloseable {
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
     /** @param certificate returns the {@code Authorization} that identifies a client without one by its certificate */
-    public RequestForwarder(Security security, Function<HttpServerExchange, String> certificate) {
+    public RequestForwarder(
+            Security security, Duration probeTimeout, Function<HttpServerExchange, String> certificate) {
         this.certificate = certificate;
-        this.probes = new Lazy<>(() -> security.client(PROBE_TIMEOUT)
+        this.probes = new Lazy<>(() -> security.client(probeTimeout)
                 .connectionPool(new ConnectionPool(MAX_IDLE, IDLE_MILLIS, TimeUnit.MILLISECONDS))
                 .build());
         this.client = new Lazy<>(() -> ForwardedRequest.configure(probes.get().newBuilder()));

@@ -82,13 +82,23 @@ public final class PeerApiClient implements AutoCloseable {
     }
 
     private final Optional<TokenFile> tokens;
+    private final Duration minTimeout;
     private final Lazy<OkHttpClient> client;
     /** The latest polls, by the host and port of the process and by the wanted field. */
     private final Map<List<String>, Poll> polls = new ConcurrentHashMap<>();
 
-    /** @param tokens the token file, with which this node proves its membership to others */
+    /** Creates a client for nodes nearby. */
     public PeerApiClient(Security security, Optional<TokenFile> tokens) {
+        this(security, tokens, Duration.ZERO);
+    }
+
+    /**
+     * @param tokens the token file, with which this node proves its membership to others
+     * @param minTimeout replaces shorter timeouts, in which no response could come from a distant node
+     */
+    public PeerApiClient(Security security, Optional<TokenFile> tokens, Duration minTimeout) {
         this.tokens = tokens;
+        this.minTimeout = minTimeout;
         // A connection lasts from one poll to the next. If the peer was restarted, the request is repeated.
         this.client = new Lazy<>(() -> security.client(STATUS_TIMEOUT)
                 .readTimeout(Duration.ZERO)
@@ -106,7 +116,7 @@ public final class PeerApiClient implements AutoCloseable {
     }
 
     /**
-     * Asks a member for its status, for a second at most; with TLS for a few.
+     * Asks a member for its status, for a second at most; with TLS or a long election timeout for a few.
      *
      * @throws RefusedException if a node responds, but not with a status
      */
@@ -196,7 +206,13 @@ public final class PeerApiClient implements AutoCloseable {
         return send(request(url).post(RequestBody.create(body.toString(), JSON)), timeout);
     }
 
-    private JsonObject send(Request.Builder request, Duration timeout) throws IOException {
+    /** Returns a timeout that is long enough for the distance between the nodes. */
+    public Duration atLeast(Duration wanted) {
+        return wanted.compareTo(minTimeout) < 0 ? minTimeout : wanted;
+    }
+
+    private JsonObject send(Request.Builder request, Duration wanted) throws IOException {
+        Duration timeout = atLeast(wanted);
         // The client's own timeout includes the time for a TLS handshake.
         Duration handshake = Duration.ofMillis(client.get().callTimeoutMillis()).minus(STATUS_TIMEOUT);
         OkHttpClient timed = client.get()
@@ -219,7 +235,8 @@ public final class PeerApiClient implements AutoCloseable {
     public Call stream(String url, Duration timeout) throws IOException {
         return client.get()
                 .newBuilder()
-                .readTimeout(timeout)
+                .connectTimeout(atLeast(STATUS_TIMEOUT))
+                .readTimeout(atLeast(timeout))
                 .callTimeout(Duration.ZERO)
                 .build()
                 .newCall(request(url).build());

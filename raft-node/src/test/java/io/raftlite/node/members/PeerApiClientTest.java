@@ -9,6 +9,8 @@ import io.raftlite.http.Security;
 import io.raftlite.node.api.FakeLeader;
 import io.raftlite.node.store.OneNode;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,6 +34,22 @@ class PeerApiClientTest {
             exchange.getResponseBody().write(status);
             exchange.close();
         });
+    }
+
+    @Test
+    void a_request_to_a_distant_node_outlasts_the_timeout_for_one_nearby() throws Exception {
+        Duration brief = Duration.ofMillis(1);
+        try (PeerApiClient near = new PeerApiClient(Security.NONE, Optional.empty());
+                PeerApiClient far = new PeerApiClient(Security.NONE, Optional.empty(), Duration.ofMinutes(1));
+                ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                FakeLeader distant = new FakeLeader(exchange -> {
+                    var unused = near.tryStatus("http://127.0.0.1:" + silent.getLocalPort(), brief.multipliedBy(100));
+                    exchange.sendResponseHeaders(200, 2);
+                    exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+                    exchange.close();
+                })) {
+            assertThat(far.tryStatus(distant.address().toString(), brief)).isPresent();
+        }
     }
 
     @Test
