@@ -105,7 +105,31 @@ final class LeaderBalancer implements AutoCloseable {
             task.wake();
             return;
         }
-        last = group.parts()
+        last = isCurrent(group).thenCompose(isCurrent -> {
+            if (isCurrent) {
+                return requestTransfer(group, status);
+            }
+            postpone();
+            return CompletableFuture.completedFuture(failures);
+        });
+        // Continue at once: a restarted node may have hundreds of groups to take.
+        var unused = last.thenRun(task::wake);
+    }
+
+    /**
+     * Returns whether this node applies within an election timeout all that the leader has committed. A follower that is still
+     * receiving the log does not know how much it lacks.
+     */
+    private static CompletableFuture<Boolean> isCurrent(RaftNode group) {
+        long begunNanos = System.nanoTime();
+        long timeoutNanos = group.config().electionTimeout().toNanos();
+        return group.engine()
+                .readNothing()
+                .handle((read, failure) -> failure == null && System.nanoTime() - begunNanos < timeoutNanos);
+    }
+
+    private CompletableFuture<Integer> requestTransfer(RaftNode group, Status status) {
+        return group.parts()
                 .callContext()
                 .requestTransfer(status, status.self())
                 .handle((applied, failure) -> {
@@ -119,8 +143,6 @@ final class LeaderBalancer implements AutoCloseable {
                     }
                     return failures;
                 });
-        // Continue at once: a restarted node may have hundreds of groups to take.
-        var unused = last.thenRun(task::wake);
     }
 
     @Override

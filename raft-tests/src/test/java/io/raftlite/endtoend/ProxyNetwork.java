@@ -77,6 +77,11 @@ final class ProxyNetwork implements FaultyNetwork {
         setAll(name, Link.delayed(millis), true);
     }
 
+    /** Limits each connection between a node and the others. */
+    void limit(String name, int bytesPerSecond) {
+        setAll(name, Link.slow(bytesPerSecond / 100), true);
+    }
+
     private void setAll(String victim, Link link, boolean isBothWays) {
         for (String peer : names) {
             if (!peer.equals(victim)) {

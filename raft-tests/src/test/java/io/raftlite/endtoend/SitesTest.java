@@ -116,6 +116,35 @@ class SitesTest {
         assertThat(cluster.awaitLeader()).isEqualTo("B");
     }
 
+    @Test
+    void a_node_behind_a_slow_link_asks_for_its_share_of_leaders_only_after_it_has_caught_up() throws Exception {
+        cluster = new RealCluster(directory, 3);
+        cluster.useIds();
+        network = new ProxyNetwork(cluster);
+        REGION.forEach(name -> start(name, "--groups"));
+        List<String> groups = List.of("one", "two", "three", "four");
+        try (RaftClient client = connect("A")) {
+            groups.forEach(name -> createAndWrite(client, name));
+            client.admin().drain("C", RunningProcess.LIMIT);
+            groups.forEach(name -> cluster.await("C to serve " + name, () -> isCurrent(client, name, "C")));
+            network.limit("C", 50_000);
+            for (String name : groups) {
+                try (RaftClient group = client.group(name)) {
+                    for (int i = 0; i < 6; i++) {
+                        group.set("key", "x".repeat(30_000)).join();
+                    }
+                }
+            }
+            int before = cluster.process("C").lines().size();
+
+            client.admin().undrain("C");
+
+            groups.forEach(name -> cluster.await("C to catch up in " + name, () -> isCurrent(client, name, "C")));
+            assertThat(cluster.process("C").lines().stream().skip(before))
+                    .noneMatch(line -> line.contains("could not take over"));
+        }
+    }
+
     /** The standby restarts with the flags that it had, as if its operator had forgotten them. */
     private void recoverAsTheManualSays() throws Exception {
         for (Readme.Line line : Readme.read("raft-node/docs/networks.md")
@@ -151,16 +180,18 @@ class SitesTest {
     /** Waits until the standby has applied all that the leaders of these groups have committed. */
     private void awaitStandby(RaftClient client, String... groups) {
         for (String name : groups) {
-            try (RaftClient group = client.group(name)) {
-                cluster.await("the standby to catch up in " + name, () -> {
-                    ClusterStatus status = group.admin().status();
-                    return status.leader().isPresent()
-                            && status.nodes().stream()
-                                    .anyMatch(node -> node.id().equals("S")
-                                            && node.appliedIndex()
-                                                    >= status.leader().get().commitIndex());
-                });
-            }
+            cluster.await("the standby to catch up in " + name, () -> isCurrent(client, name, "S"));
+        }
+    }
+
+    private static boolean isCurrent(RaftClient client, String name, String id) {
+        try (RaftClient group = client.group(name)) {
+            ClusterStatus status = group.admin().status();
+            return status.leader().isPresent()
+                    && status.nodes().stream()
+                            .anyMatch(node -> node.id().equals(id)
+                                    && node.appliedIndex()
+                                            >= status.leader().get().commitIndex());
         }
     }
 
