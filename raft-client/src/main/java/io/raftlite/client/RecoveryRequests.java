@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -91,7 +92,9 @@ record RecoveryRequests(ClientContext cluster) {
     }
 
     private CompletableFuture<JsonObject> send(URI node, JsonObject body) {
-        return cluster.begin(node, ClientRequest.post(ClientRequest.RECOVER, body));
+        // A plan changes nothing, so its outcome is never unknown.
+        RequestContent content = RequestContent.of(RequestContent.JSON, body.toString());
+        return cluster.begin(node, new ClientRequest(ClientRequest.RECOVER, Optional.of(content), body.has("confirm")));
     }
 
     private static Recovery await(CompletableFuture<JsonObject> response) {

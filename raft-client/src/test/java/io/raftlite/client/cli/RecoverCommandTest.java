@@ -32,6 +32,18 @@ class RecoverCommandTest {
     }
 
     @Test
+    void a_plan_that_a_load_balancer_does_not_deliver_has_no_unknown_outcome() {
+        try (FakeNode balancer = new FakeNode()) {
+            balancer.on("/api/v1/recover", new FakeNode.Response(503, "No server is available"));
+            CliRunner client = new CliRunner(balancer.url());
+
+            assertThat(client.run("--timeout", "1s", "recover", "--lost", "A"))
+                    .as(client.err())
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
     void the_empty_disk_of_a_lost_node_is_no_outdated_copy() {
         assertThat(printed()).doesNotContain("outdated");
     }
