@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -56,14 +57,28 @@ class OneAddressTest {
 
             useGroup();
             backUpAndRestore();
-            administer();
+            administer(hasTls ? "https:" : "http:");
             // The same without any probe.
             environment.put("RAFT_ONLY_ENDPOINTS", "true");
             run("groups move orders B A");
             run("groups delete orders --yes");
+            run("groups purge orders --yes");
             run("doctor");
             assertThat(exit("recover --lost C").text()).contains("responds");
+            recover(cluster);
         }
+    }
+
+    /** No node is ready without a majority. */
+    private void recover(RealCluster cluster) throws InterruptedException {
+        cluster.process("B").kill();
+        cluster.process("C").kill();
+        // The balancer may send a request to a lost node before it notices the loss.
+        await().atMost(RunningProcess.LIMIT.multipliedBy(2))
+                .untilAsserted(() -> assertThat(run("recover --lost B,C --yes")).contains("restart A"));
+        cluster.process("A").terminate();
+        cluster.start("A");
+        run("health --wait 1m --all");
     }
 
     /** The group runs on two of the three nodes. */
@@ -96,7 +111,7 @@ class OneAddressTest {
         run("--group orders get lamp");
     }
 
-    private void administer() throws InterruptedException {
+    private void administer(String scheme) throws InterruptedException {
         assertThat(run("--group orders status")).doesNotContain("unreachable");
         run("--group orders transfer C");
         assertThat(run("--group orders leader")).contains("C");
@@ -109,6 +124,12 @@ class OneAddressTest {
         // The problem is that the group has two voters.
         assertThat(exit("doctor").text()).contains("C is drained", "1 problem");
         run("drain --undo C");
+        assertThat(exit("doctor --bundle report.zip").text())
+                .contains("C/status")
+                .doesNotContain("missing");
+        assertThat(exit("groups prune orders B --yes").text()).contains("B is a member");
+        run("--group orders members add A --url " + firewalls.get(0).url().replace("http:", scheme));
+        run("--group orders members remove A --yes");
     }
 
     private void startNodes(RealCluster cluster, boolean hasTls) throws Exception {
