@@ -1,5 +1,7 @@
 package io.raftlite;
 
+import java.util.List;
+
 /**
  * Decides whether a server may start an election. Knows when a leader last contacted this server, and whether the
  * server was removed.
@@ -15,6 +17,9 @@ final class ElectionEligibility {
     /** Since when this server, with priority 0 and without a leader, refuses voters because its log is more complete. */
     private long blocksSinceNanos = NEVER;
 
+    /** Whether no other server can found the log, and no leader of the founded log has contacted this one yet. */
+    private boolean isOnlyFounder;
+
     ElectionEligibility(Server server) {
         this.server = server;
     }
@@ -25,23 +30,28 @@ final class ElectionEligibility {
         copy.contacted = contacted;
         copy.contactNanos = contactNanos;
         copy.blocksSinceNanos = blocksSinceNanos;
+        copy.isOnlyFounder = isOnlyFounder;
         return copy;
     }
 
     void hash(StateHash hash, long now) {
-        hash.add(parked).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
+        hash.add(parked).add(isOnlyFounder).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
     }
 
     /**
      * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0, was not
      * removed, and is bound by no lease promise. The configured priority does not count if only the most complete log can win: during
-     * a {@link Recovery}, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds back a copy that
-     * may be outdated.
+     * a {@link Recovery}, as the only voter, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds
+     * back a copy that may be outdated.
      */
     boolean mayCampaign(long now) {
-        boolean isNeeded = server.recovery().isInProgress() || isLastResort(now);
+        boolean isNeeded = server.recovery().isInProgress() || isOnlyVoter() || isLastResort(now);
         boolean isWilling = (isNeeded ? server.priorityLimit() : server.priority()) > 0;
         return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
+    }
+
+    private boolean isOnlyVoter() {
+        return server.configuration().voters().equals(List.of(server.self()));
     }
 
     /** Records that a voter's pre-vote is refused only because our log is more complete. */
@@ -51,9 +61,19 @@ final class ElectionEligibility {
         }
     }
 
+    /** See {@link Raft#markOnlyFounder}. */
+    void markOnlyFounder() {
+        isOnlyFounder = server.config().priority() == 0 && !isFounded();
+    }
+
+    private boolean isFounded() {
+        return server.founding().committedId() != LogId.NONE;
+    }
+
     /**
-     * Returns whether this server has priority 0, and must lead for a moment, because its log has kept the others from winning for
-     * two election timeouts. A priority only decides who asks for votes, so no guarantee depends on it.
+     * Returns whether this server has priority 0, and must lead for a moment: because no other can found the log, or because its log
+     * has kept the others from winning for two election timeouts. A priority only decides who asks for votes, so no guarantee depends
+     * on it.
      *
      * <pre>
      *   A   1 2   was the leader, and is down
@@ -62,7 +82,8 @@ final class ElectionEligibility {
      * </pre>
      */
     boolean isLastResort(long now) {
-        return blocksSinceNanos != NEVER && now - blocksSinceNanos >= 2 * server.electionTimeoutNanos();
+        return isOnlyFounder
+                || (blocksSinceNanos != NEVER && now - blocksSinceNanos >= 2 * server.electionTimeoutNanos());
     }
 
     /**
@@ -164,6 +185,7 @@ final class ElectionEligibility {
         parked = false;
         contacted = true;
         blocksSinceNanos = NEVER;
+        isOnlyFounder = isOnlyFounder && !isFounded();
         contactNanos = now;
     }
 

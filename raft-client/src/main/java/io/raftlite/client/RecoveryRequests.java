@@ -92,7 +92,8 @@ record RecoveryRequests(ClientContext cluster) {
     }
 
     private CompletableFuture<JsonObject> send(URI node, JsonObject body) {
-        return cluster.begin(node, ClientRequest.post(ClientRequest.RECOVER, body));
+        // A plan changes nothing, so its outcome is never unknown.
+        return cluster.begin(node, ClientRequest.post(ClientRequest.RECOVER, body, body.has("confirm")));
     }
 
     private static Recovery await(CompletableFuture<JsonObject> response) {

@@ -72,6 +72,8 @@ final class NodeBootstrap {
     private static Birth learn(NodeConfig config, PeerApiClient peers) throws NodeException {
         URI contact = config.join().orElseThrow();
         try {
+            // The contact may create or delete a run-time group between the requests.
+            requireFixed(config, contact, peers);
             Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
             requireFixed(config, contact, peers);
             return birth;
@@ -101,8 +103,8 @@ final class NodeBootstrap {
             return;
         }
         // A recovery changes the cluster id, so the name counts. A copy that was deleted or moved away may still run at
-        // the contact.
-        if (!catalog.entry(group).isEmpty()) {
+        // the contact, also one that the catalog has forgotten.
+        if (!catalog.entry(group).isEmpty() || catalog.unlisted().contains(group)) {
             throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
                     + " program can start it by itself; delete that one, or rename this one");
         }

@@ -7,8 +7,10 @@ import java.util.Optional;
  * One node's copy of the catalog, which has the groups that were created at run time.
  *
  * @param index the last index of the catalog's log that the copy reflects
+ * @param unlisted the run-time groups of which the node has data, although the catalog does not list them
  */
-public record CatalogResponse(long index, List<GroupNode> nodes, List<Group> groups, List<Leftover> leftovers) {
+public record CatalogResponse(
+        long index, List<GroupNode> nodes, List<Group> groups, List<Leftover> leftovers, List<String> unlisted) {
     public static final String PATH = "/api/v1/groups";
 
     /**

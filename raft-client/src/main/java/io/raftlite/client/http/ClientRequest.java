@@ -217,7 +217,12 @@ public record ClientRequest(
     }
 
     public static ClientRequest post(String path, JsonObject body) {
-        return new ClientRequest(path, Optional.of(RequestContent.of(RequestContent.JSON, body.toString())), true);
+        return post(path, body, true);
+    }
+
+    /** Like {@link #post(String, JsonObject)}, also for a request that changes nothing. */
+    public static ClientRequest post(String path, JsonObject body, boolean isWrite) {
+        return new ClientRequest(path, Optional.of(RequestContent.of(RequestContent.JSON, body.toString())), isWrite);
     }
 
     public static ClientRequest post(String pathAndQuery, String text) {

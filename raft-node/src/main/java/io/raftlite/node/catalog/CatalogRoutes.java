@@ -70,8 +70,11 @@ public final class CatalogRoutes {
         List<CatalogResponse.Group> groups = state.groups().values().stream()
                 .map(group -> describe(state, group))
                 .toList();
+        List<String> unlisted = admin.catalog().copies().stream()
+                .filter(name -> state.group(name).isEmpty())
+                .toList();
         return CompletableFuture.completedFuture(ApiResponse.json(
-                new CatalogResponse(state.index(), nodes, groups, leftovers(state, state.leftovers()))));
+                new CatalogResponse(state.index(), nodes, groups, leftovers(state, state.leftovers()), unlisted)));
     }
 
     private static GroupNode node(Catalog.State state, String id) {

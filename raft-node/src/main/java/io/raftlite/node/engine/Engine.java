@@ -103,14 +103,6 @@ public final class Engine implements ReplicaInternals {
     private boolean defersSnapshots;
     private volatile int sessions;
     private volatile boolean holdsElections;
-
-    /**
-     * Whether this member starts elections until the log is founded, although its node has priority 0. In a group that is created
-     * from a backup, only the member that has read the file can found the log.
-     */
-    private final boolean mustFound;
-
-    private volatile boolean hasFounded;
     private Configuration published = Configuration.EMPTY;
 
     public Engine(
@@ -157,12 +149,6 @@ public final class Engine implements ReplicaInternals {
         SystemClock clock = new SystemClock();
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
-        this.mustFound = isFromBackup
-                && config.priority() == 0
-                && recovered.base().index() > 0
-                && recovered.base().configurationIndex() == 0
-                && recovered.base().configuration().recoveries() == 0
-                && directory.filter(DataDirectory::needsAllVotes).isEmpty();
         MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes)));
         this.snapshots = directory
@@ -207,6 +193,14 @@ public final class Engine implements ReplicaInternals {
                 .filter(data -> host.holdsElections(config.advertise(), data))
                 .isPresent();
         replica.limitPriority(priorityLimit());
+        // In a group that is created from a backup, only the member that has read the file can found the log.
+        if (isFromBackup
+                && recovered.base().index() > 0
+                && recovered.base().configurationIndex() == 0
+                && recovered.base().configuration().recoveries() == 0
+                && directory.filter(DataDirectory::needsAllVotes).isEmpty()) {
+            replica.markOnlyFounder();
+        }
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
         founding.start(replica);
         transport.onCalledWiped(founding::calledWiped);
@@ -226,7 +220,7 @@ public final class Engine implements ReplicaInternals {
     }
 
     public int priorityLimit() {
-        return holdsElections || hasFounded ? 0 : host.priorityLimit();
+        return holdsElections ? 0 : host.priorityLimit();
     }
 
     /** Keeps this member from starting elections, or ends that; it still votes. */
@@ -286,7 +280,7 @@ public final class Engine implements ReplicaInternals {
                 .sleeps(config.quiesces())
                 .joined(birth.initial().members().isEmpty())
                 .leaseReads(config.leaseReads())
-                .priority(mustFound ? 1 : config.priority())
+                .priority(config.priority())
                 .snapshotBytes(config.snapshotBytes())
                 .maxCommandBytes(Calls.MAX_ENTRY_BYTES)
                 .logCacheBytes(cacheBytes)
@@ -307,10 +301,6 @@ public final class Engine implements ReplicaInternals {
         }
         transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
         transport.log(status);
-        if (mustFound && !hasFounded && status.logId() != 0) {
-            hasFounded = true;
-            replica.limitPriority(priorityLimit());
-        }
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
             cacheBytes = share;
