@@ -115,9 +115,15 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
                         <configuration>
-                            <!-- These files need the whole JDK and the other sources, which the plugin does not add. -->
+                            <!-- These files need the whole JDK and the other classes of this module. -->
                             <legacyMode>true</legacyMode>
-                            <additionalOptions>-sourcepath "${project.build.sourceDirectory}"</additionalOptions>
+                            <additionalDependencies>
+                                <dependency>
+                                    <groupId>${project.groupId}</groupId>
+                                    <artifactId>${project.artifactId}</artifactId>
+                                    <version>${project.version}</version>
+                                </dependency>
+                            </additionalDependencies>
                             <sourceFileIncludes>
                                 <include>io/raftlite/http/*.java</include>
                             </sourceFileIncludes>
