@@ -149,9 +149,10 @@ final class NodeFindings {
                 switch (work) {
                     case "copy" -> "a copy of its database, which another member needs to catch up";
                     case "download" -> "the snapshot that it needs to catch up";
+                    case "snapshot" -> "a snapshot, without which its log keeps growing";
                     default -> "a " + work;
                 };
-        boolean isRepeated = work.equals("copy") || work.equals("download");
+        boolean isRepeated = List.of("copy", "download", "snapshot").contains(work);
         problem(
                 "the disk of " + report.name() + " lacks " + missing + " for " + what,
                 "free " + missing + " on the disk of " + report.directory() + " at " + report.name()

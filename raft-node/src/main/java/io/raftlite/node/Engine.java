@@ -167,7 +167,10 @@ final class Engine implements ReplicaInternals {
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
         MemoryStorage memory = new MemoryStorage(background());
-        directory.ifPresent(data -> data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes)));
+        directory.ifPresent(data -> {
+            data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes));
+            data.log().snapshots().reserveFrom(host.diskBudget());
+        });
         this.snapshots = directory
                 .<SnapshotStore>map(data -> database.isPresent()
                         ? new DatabaseSnapshots(

@@ -15,15 +15,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Divides the free space of a node's disk. Work that can be refused makes a {@link DiskReservation} before it writes. The logs, their
- * snapshots and the databases cannot wait, so they reserve nothing, and the headroom is left to them:
+ * Divides the free space of a node's disk. Work that can be refused makes a {@link DiskReservation} before it writes. The logs and
+ * the databases cannot wait, so they reserve nothing, and the headroom is left to them:
  *
  * <pre>
  *   |   used   | trash |   available   | reserved, not yet written | headroom |
  *                      |&lt;----------------------- free ----------------------&gt;|
  * </pre>
  *
- * The {@link Trash} counts as available, and is emptied when its space is reserved. A disk that does not report its size refuses
+ * An own snapshot frees the log behind it, so it may use a part of the headroom. But it never fills the disk, because that would halt
+ * the databases of other groups.
+ *
+ * <p>The {@link Trash} counts as available, and is emptied when its space is reserved. A disk that does not report its size refuses
  * nothing. Thread-safe.
  */
 public final class DiskBudget {
@@ -32,7 +35,8 @@ public final class DiskBudget {
         COPY("a copy of the database for another member"),
         DOWNLOAD("the download of a snapshot"),
         BACKUP("a backup"),
-        RESTORE("a restore");
+        RESTORE("a restore"),
+        SNAPSHOT("a snapshot");
 
         private final String description;
 
@@ -195,11 +199,19 @@ public final class DiskBudget {
         if (bytes <= SMALL_BYTES) {
             return unwrittenBytes;
         }
+        boolean isSnapshot = reservation.work() == Work.SNAPSHOT;
         long othersBytes = reservations.stream()
                 .filter(other -> other != reservation)
+                // A restore has reserved the space for its own snapshots.
+                .filter(other -> !isSnapshot || other.work() != Work.RESTORE)
                 .mapToLong(DiskReservation::unwrittenBytes)
                 .sum();
-        return unwrittenBytes + othersBytes + headroomBytes();
+        return unwrittenBytes + othersBytes + (isSnapshot ? leftBySnapshot(bytes) : headroomBytes());
+    }
+
+    /** Returns what a snapshot must leave free. A small one leaves little, so that a nearly full disk can still drop its logs. */
+    long leftBySnapshot(long bytes) {
+        return Math.min(bytes, headroomBytes() / 2);
     }
 
     /** Changes a reservation without a check. */

@@ -20,6 +20,7 @@ public final class DiskReservation implements AutoCloseable {
     private final DiskBudget.Work work;
     private final LongSupplier writtenBytes;
     private volatile long bytes;
+    private volatile long refusedBytes;
     private volatile boolean isClosed;
 
     DiskReservation(DiskBudget budget, DiskBudget.Work work, LongSupplier writtenBytes) {
@@ -56,7 +57,7 @@ public final class DiskReservation implements AutoCloseable {
 
     /** Throws if the logs and the databases need the space of this work, which must then delete what it wrote. */
     public void requireHeadroom() throws IOException {
-        if (bytes > DiskBudget.SMALL_BYTES && budget.isHeadroomShort()) {
+        if (work != DiskBudget.Work.SNAPSHOT && bytes > DiskBudget.SMALL_BYTES && budget.isHeadroomShort()) {
             throw budget.refuse(this, bytes);
         }
     }
@@ -66,8 +67,14 @@ public final class DiskReservation implements AutoCloseable {
         ReservingStream out = new ReservingStream(file, budget.isKnown() ? writtenBytes() : 0);
         content.writeTo(out);
         if (out.isRefused) {
-            throw budget.refuse(this, Math.max(bytes, out.position));
+            refusedBytes = Math.max(bytes, ReservingStream.roundUp(out.position));
+            throw budget.refuse(this, refusedBytes);
         }
+    }
+
+    /** Returns the size of the content that {@link #write} has refused; 0 if it has refused none. */
+    long refusedBytes() {
+        return refusedBytes;
     }
 
     /** After a refusal, this stream only counts the rest, so that the exception can say how much is missing. */
@@ -80,6 +87,8 @@ public final class DiskReservation implements AutoCloseable {
         ReservingStream(OutputStream file, long position) {
             this.file = file;
             this.position = position;
+            // A tiny snapshot may be all that fits, and frees a whole log.
+            this.checkedPosition = work == DiskBudget.Work.SNAPSHOT ? DiskBudget.SMALL_BYTES : 0;
         }
 
         @Override
@@ -96,12 +105,16 @@ public final class DiskReservation implements AutoCloseable {
             }
         }
 
+        static long roundUp(long position) {
+            return (position + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+        }
+
         private boolean advance(int count) throws IOException {
             requireNotClosed();
             position += count;
             if (!isRefused && position > checkedPosition) {
                 boolean isFirst = checkedPosition == 0;
-                checkedPosition = (position + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
+                checkedPosition = roundUp(position);
                 try {
                     if (isFirst) {
                         // Nothing has checked a claim yet.

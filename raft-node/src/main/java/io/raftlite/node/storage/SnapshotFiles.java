@@ -54,6 +54,7 @@ public final class SnapshotFiles {
     private long received;
     private volatile SnapshotFormat.@Nullable Writer saving;
     private volatile Throttle throttle = bytes -> {};
+    private volatile DiskBudget budget = DiskBudget.UNLIMITED;
     /** The free space below which a snapshot would fail again as the last one did; 0 if that did not find the disk full. */
     private volatile long neededBytes;
 
@@ -72,18 +73,28 @@ public final class SnapshotFiles {
         throttle = by;
     }
 
+    /** Sets the budget from which own snapshots reserve their space; by default there is none. */
+    public void reserveFrom(DiskBudget ofNode) {
+        budget = ofNode;
+    }
+
     /** Writes a snapshot of the node's own state, and returns the size of its file once it is durable. */
     long save(SnapshotMeta snapshot, Snapshot content) throws IOException {
         long size;
-        try (Disk.File file = disk.create(SAVING)) {
+        DiskReservation space = budget.open(DiskBudget.Work.SNAPSHOT, () -> savingBytes().orElse(0));
+        try (space;
+                Disk.File file = disk.create(SAVING)) {
             SnapshotFormat.Writer writer = new SnapshotFormat.Writer(
                     file, SnapshotFormat.header(snapshot, RANDOM.nextLong(), RANDOM.nextLong()), throttle);
             saving = writer;
-            content.writeTo(writer);
+            space.write(content, writer);
             size = writer.end();
             file.fsync();
         } catch (IOException | RuntimeException | Error failure) {
             recordIfFull(failure, savingBytes().orElse(0));
+            if (space.refusedBytes() > 0) {
+                neededBytes = space.refusedBytes() + budget.leftBySnapshot(space.refusedBytes());
+            }
             deleteIfThere(SAVING);
             throw failure;
         } finally {

@@ -3,6 +3,7 @@ package io.raftlite.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.EntryId;
 import io.raftlite.node.storage.DiskBudget.Shortage;
 import io.raftlite.node.storage.DiskBudget.Work;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,9 @@ class DiskBudgetTest {
 
     private long freeBytes = 400 * MIB;
     private long totalBytes = 1_000 * MIB;
+    private long leastFreeBytes = Long.MAX_VALUE;
     private long nanos;
+    private long index;
     private Trash trash;
     private DiskBudget budget;
 
@@ -94,6 +97,73 @@ class DiskBudgetTest {
         nanos += DiskBudget.REPORTED_FOR.toNanos() + 1;
 
         assertThat(shortages()).isEmpty();
+    }
+
+    /** Saves an own snapshot, whose file takes from the free space while it is written. */
+    private SnapshotFiles save(SnapshotFiles files, int mebibytes) throws IOException {
+        long before = freeBytes;
+        files.reserveFrom(budget);
+        files.throttle(bytes -> {
+            freeBytes -= bytes;
+            leastFreeBytes = Math.min(leastFreeBytes, freeBytes);
+        });
+        try {
+            files.save(SnapshotFilesTest.meta(++index), out -> {
+                // One kibibyte is left for the header.
+                for (int kibibytes = 1; kibibytes < mebibytes << 10; kibibytes++) {
+                    out.write(new byte[1 << 10]);
+                }
+            });
+            return files;
+        } finally {
+            freeBytes = before;
+        }
+    }
+
+    private SnapshotFiles snapshots() {
+        return new SnapshotFiles(new FileDisk(directory), EntryId.ZERO);
+    }
+
+    @Test
+    void own_snapshot_that_does_not_fit_leaves_half_of_the_headroom_and_says_what_is_missing() throws IOException {
+        totalBytes = 160 * MIB;
+        freeBytes = 18 * MIB;
+        SnapshotFiles files = snapshots();
+
+        assertThatThrownBy(() -> save(files, 20)).matches(DiskBudget::isFullDisk);
+
+        assertThat(leastFreeBytes).isGreaterThan(7 * MIB);
+        assertThat(shortages()).containsExactly(new Shortage(Work.SNAPSHOT, 10 * MIB));
+        assertThat(files.lacksSpace(freeBytes)).isTrue();
+        assertThat(new FileDisk(directory).list()).isEmpty();
+        assertThat(budget.report().orElseThrow().reservedBytes()).isZero();
+
+        freeBytes += 10 * MIB + MIB / 8;
+        assertThat(save(files, 20).lacksSpace(freeBytes)).isFalse();
+    }
+
+    @Test
+    void small_own_snapshots_are_written_on_a_nearly_full_disk() throws IOException {
+        freeBytes = 7 * MIB;
+        save(snapshots(), 3);
+
+        freeBytes = MIB / 2;
+        save(snapshots(), 0);
+
+        assertThat(shortages()).isEmpty();
+    }
+
+    @Test
+    void own_snapshot_may_use_the_space_of_a_restore_but_not_that_of_a_copy() throws IOException {
+        totalBytes = 160 * MIB;
+        freeBytes = 46 * MIB;
+        try (DiskReservation unused = reserve(Work.RESTORE, 30 * MIB)) {
+            save(snapshots(), 12);
+        }
+
+        reserve(Work.COPY, 30 * MIB);
+
+        assertThatThrownBy(() -> save(snapshots(), 12)).hasMessageContaining("lacks 4 MiB for a snapshot of 12 MiB");
     }
 
     @Test

@@ -291,7 +291,7 @@ class SnapshotFilesTest {
         return SnapshotFormat.fileName(id(index));
     }
 
-    private static SnapshotMeta meta(long index) {
+    static SnapshotMeta meta(long index) {
         return new SnapshotMeta(id(index), 5, 0, INITIAL);
     }
 
