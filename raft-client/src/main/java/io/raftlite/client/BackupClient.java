@@ -211,7 +211,11 @@ final class BackupClient {
 
     /** Keeps the hint of a node that refused, because it is more specific than this client's. */
     private void noteHint(Optional<NodeResponse.Problem> problem) {
-        problem.map(NodeResponse.Problem::hint).filter(text -> !text.isEmpty()).ifPresent(text -> hint = text);
+        // The hint for an unknown outcome is about writes, and would replace a useful one of another node.
+        problem.filter(one -> !one.outcome().equals("unknown"))
+                .map(NodeResponse.Problem::hint)
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> hint = text);
     }
 
     private OutcomeUnknown unknown() {

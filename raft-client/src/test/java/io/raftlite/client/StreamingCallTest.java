@@ -94,6 +94,20 @@ class StreamingCallTest {
     }
 
     @Test
+    void a_backup_that_times_out_gives_no_advice_about_writes() throws IOException {
+        try (FakeNode behind = new FakeNode();
+                RaftClient other = RaftClient.builder().endpoints(List.of(behind.url())).build()) {
+            behind.on("/api/v1/backup", new FakeNode.Response(504, """
+                    {"code":"outcome-unknown","detail":"no result","outcome":"unknown","hint":"read the value"}"""));
+
+            assertThatThrownBy(() -> other.admin().backup(new ByteArrayOutputStream()))
+                    .isInstanceOfSatisfying(
+                            RaftClientException.class,
+                            failure -> assertThat(failure.hint()).doesNotContain("read the value"));
+        }
+    }
+
+    @Test
     void a_backup_ends_if_the_node_does_not_work_on_it() {
         assertThatThrownBy(() -> client.admin().backup(new ByteArrayOutputStream()))
                 .hasMessageContaining("no node could send the backup");
