@@ -97,10 +97,11 @@ public final class FileTransfers {
 
     private CompletableFuture<ApiResponse> spool(
             HttpServerExchange exchange, AtomicLong received, Function<Path, CompletableFuture<ApiResponse>> handler) {
-        try (Spool spool = new Spool(DataDirectory.createUpload(spoolDirectory))) {
+        // The reservation lasts as long as the file, so that a refusal of the restore counts the upload too.
+        try (Spool spool = new Spool(DataDirectory.createUpload(spoolDirectory));
+                DiskReservation space = context.diskBudget().open(DiskBudget.Work.RESTORE, received::get)) {
             exchange.startBlocking();
-            try (DiskReservation space = context.diskBudget().open(DiskBudget.Work.RESTORE, spool.file);
-                    OutputStream out = Files.newOutputStream(spool.file)) {
+            try (OutputStream out = Files.newOutputStream(spool.file)) {
                 space.require(exchange.getRequestContentLength());
                 UploadCopier.copy(exchange.getInputStream(), out, space, received::addAndGet);
             }

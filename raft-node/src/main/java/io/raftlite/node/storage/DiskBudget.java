@@ -232,8 +232,13 @@ public final class DiskBudget {
     /** Records that work of {@code bytes} does not fit, and returns the exception for it. The work then deletes what it wrote. */
     synchronized IOException refuse(DiskReservation reservation, long bytes) {
         long neededBytes = neededBytes(reservation, bytes);
+        // A refused restore also deletes its upload, and needs that space again when it is repeated.
+        long uploadedBytes = reservations.stream()
+                .filter(other -> other != reservation && other.work() == Work.RESTORE && other.work() == reservation.work())
+                .mapToLong(DiskReservation::writtenBytes)
+                .sum();
         Refusal refusal = new Refusal(
-                bytes, neededBytes + reservation.writtenBytes(), machine.clock().nanoTime());
+                bytes, neededBytes + reservation.writtenBytes() + uploadedBytes, machine.clock().nanoTime());
         refusals.merge(
                 reservation.work(),
                 refusal,

@@ -91,6 +91,18 @@ class DiskBudgetTest {
     }
 
     @Test
+    void the_shortage_of_a_restore_includes_its_upload() throws IOException {
+        try (DiskReservation upload = budget.open(Work.RESTORE, () -> 400 * MIB - freeBytes)) {
+            upload.require(100 * MIB);
+            freeBytes -= 100 * MIB;
+            assertRefused(Work.RESTORE, 300 * MIB, 100);
+        }
+        freeBytes += 100 * MIB;
+
+        assertThat(shortages()).containsExactly(new Shortage(Work.RESTORE, 100 * MIB));
+    }
+
+    @Test
     void a_shortage_is_forgotten_if_nobody_tries_again() {
         assertRefused(Work.RESTORE, 500 * MIB, 200);
 
