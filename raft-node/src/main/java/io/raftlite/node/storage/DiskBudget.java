@@ -206,12 +206,12 @@ public final class DiskBudget {
                 .filter(other -> !isSnapshot || other.work() != Work.RESTORE)
                 .mapToLong(DiskReservation::unwrittenBytes)
                 .sum();
-        return unwrittenBytes + othersBytes + (isSnapshot ? leftBySnapshot(bytes) : headroomBytes());
+        return unwrittenBytes + othersBytes + leftBytes(reservation.work(), bytes);
     }
 
-    /** Returns what a snapshot must leave free. A small one leaves little, so that a nearly full disk can still drop its logs. */
-    long leftBySnapshot(long bytes) {
-        return Math.min(bytes, headroomBytes() / 2);
+    /** Returns what work must leave free. A small snapshot leaves little, so that a nearly full disk can still drop its logs. */
+    long leftBytes(Work work, long bytes) {
+        return work == Work.SNAPSHOT ? Math.min(bytes, headroomBytes() / 2) : headroomBytes();
     }
 
     /** Changes a reservation without a check. */
@@ -234,11 +234,14 @@ public final class DiskBudget {
         long neededBytes = neededBytes(reservation, bytes);
         // A refused restore also deletes its upload, and needs that space again when it is repeated.
         long uploadedBytes = reservations.stream()
-                .filter(other -> other != reservation && other.work() == Work.RESTORE && other.work() == reservation.work())
+                .filter(other ->
+                        other != reservation && other.work() == Work.RESTORE && other.work() == reservation.work())
                 .mapToLong(DiskReservation::writtenBytes)
                 .sum();
         Refusal refusal = new Refusal(
-                bytes, neededBytes + reservation.writtenBytes() + uploadedBytes, machine.clock().nanoTime());
+                bytes,
+                neededBytes + reservation.writtenBytes() + uploadedBytes,
+                machine.clock().nanoTime());
         refusals.merge(
                 reservation.work(),
                 refusal,
@@ -247,7 +250,7 @@ public final class DiskBudget {
                         : next);
         return new DiskFullException("the disk of " + directory + " lacks "
                 + mebibytes(Math.max(1, neededBytes - freeBytes())) + " MiB for " + reservation.work().description
-                + " of " + mebibytes(bytes) + " MiB, beside " + mebibytes(headroomBytes())
+                + " of " + mebibytes(bytes) + " MiB, beside " + mebibytes(leftBytes(reservation.work(), bytes))
                 + " MiB for logs and databases; free space there");
     }
 

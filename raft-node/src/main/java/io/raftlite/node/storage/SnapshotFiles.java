@@ -81,7 +81,8 @@ public final class SnapshotFiles {
     /** Writes a snapshot of the node's own state, and returns the size of its file once it is durable. */
     long save(SnapshotMeta snapshot, Snapshot content) throws IOException {
         long size;
-        DiskReservation space = budget.open(DiskBudget.Work.SNAPSHOT, () -> savingBytes().orElse(0));
+        DiskReservation space =
+                budget.open(DiskBudget.Work.SNAPSHOT, () -> savingBytes().orElse(0));
         try (space;
                 Disk.File file = disk.create(SAVING)) {
             SnapshotFormat.Writer writer = new SnapshotFormat.Writer(
@@ -93,7 +94,7 @@ public final class SnapshotFiles {
         } catch (IOException | RuntimeException | Error failure) {
             recordIfFull(failure, savingBytes().orElse(0));
             if (space.refusedBytes() > 0) {
-                neededBytes = space.refusedBytes() + budget.leftBySnapshot(space.refusedBytes());
+                neededBytes = space.refusedBytes() + budget.leftBytes(space.work(), space.refusedBytes());
             }
             deleteIfThere(SAVING);
             throw failure;

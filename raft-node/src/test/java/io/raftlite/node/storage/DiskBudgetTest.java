@@ -175,7 +175,8 @@ class DiskBudgetTest {
 
         reserve(Work.COPY, 30 * MIB);
 
-        assertThatThrownBy(() -> save(snapshots(), 12)).hasMessageContaining("lacks 4 MiB for a snapshot of 12 MiB");
+        assertThatThrownBy(() -> save(snapshots(), 12))
+                .hasMessageContaining("lacks 4 MiB for a snapshot of 12 MiB, beside 8 MiB");
     }
 
     @Test
