@@ -67,6 +67,7 @@ final class SmallDisksScenario {
             scenario.returnAt60Percent();
             scenario.backUpAndRestoreAt90Percent();
             scenario.haltAndResumeAt100Percent();
+            scenario.snapshotAStoreAt90Percent();
         } catch (Throwable failure) {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);
@@ -187,6 +188,37 @@ final class SmallDisksScenario {
         });
     }
 
+    private void snapshotAStoreAt90Percent() throws Exception {
+        assertThat(nodes.get("A").create("keys", "store", Set.of("A"), WAIT).get(3, MINUTES))
+                .isTrue();
+        for (int i = 0; i < 40; i++) {
+            String key = "kv/" + i;
+            await(
+                    "a key is set",
+                    () -> sendToStore("PUT", key, "x".repeat(900_000)).statusCode() == 200);
+        }
+        await(
+                "the store has a snapshot",
+                () -> sendToStore("POST", "snapshot", "").statusCode() == 200);
+        await("the copies are deleted", () -> !hasCopy("A"));
+        useUp("A", 90);
+        await("a key is set", () -> sendToStore("PUT", "kv/last", "x").statusCode() == 200);
+
+        assertThat(sendToStore("POST", "snapshot", "").body()).contains("MiB for a snapshot");
+
+        assertThat(doctor()).containsPattern("of A lacks \\d+ MiB for a snapshot");
+        write(ROW_BYTES);
+        assertNobodyHasHalted();
+    }
+
+    private HttpResponse<String> sendToStore(String method, String route, String body)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(members.get("A").resolve("/groups/keys/api/v1/" + route))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
     private List<Long> rows(String node) throws SQLException {
         List<Long> ids = new ArrayList<>();
         try (Connection db =
@@ -209,6 +241,7 @@ final class SmallDisksScenario {
         nodes.put(
                 name,
                 RaftGroups.builder(config)
+                        .stores()
                         .kind(GROUP, group -> new SqliteMachine())
                         .start());
     }
