@@ -107,12 +107,10 @@ final class SmallDisksScenario {
             for (String name : NODES) {
                 for (JsonElement shortage : status(name).getAsJsonObject("disk").getAsJsonArray("shortages")) {
                     refused.add(shortage.getAsJsonObject().get("work").getAsString());
-                    resize(
-                            name,
-                            totalBytes(name)
-                                    + shortage.getAsJsonObject()
-                                            .get("missingBytes")
-                                            .getAsLong());
+                    long missingBytes =
+                            shortage.getAsJsonObject().get("missingBytes").getAsLong();
+                    // The headroom grows with the disk, so the exact amount would be refused again and again.
+                    resize(name, totalBytes(name) + missingBytes + missingBytes / 8);
                 }
             }
             return group("C").status().appliedIndex() >= group("A").status().commitIndex();
