@@ -16,15 +16,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Divides the free space of a node's disk. Work that can be refused makes a {@link DiskReservation} before it writes. The logs, their
- * snapshots and the databases cannot wait, so they reserve nothing, and the headroom is left to them:
+ * Divides the free space of a node's disk. Work that can be refused makes a {@link DiskReservation} before it writes. The logs and
+ * the databases cannot wait, so they reserve nothing, and the headroom is left to them:
  *
  * <pre>
  *   |   used   | trash |   available   | reserved, not yet written | headroom |
  *                      |&lt;----------------------- free ----------------------&gt;|
  * </pre>
  *
- * The {@link Trash} counts as available, and is emptied when its space is reserved. A disk that does not report its size refuses
+ * An own snapshot frees the log behind it, so it may use a part of the headroom. But it never fills the disk, because that would halt
+ * the databases of other groups.
+ *
+ * <p>The {@link Trash} counts as available, and is emptied when its space is reserved. A disk that does not report its size refuses
  * nothing. Thread-safe.
  */
 public final class DiskBudget {
@@ -33,7 +36,8 @@ public final class DiskBudget {
         COPY("a copy of the database for another member"),
         DOWNLOAD("the download of a snapshot"),
         BACKUP("a backup"),
-        RESTORE("a restore");
+        RESTORE("a restore"),
+        SNAPSHOT("a snapshot");
 
         private final String description;
 
@@ -196,11 +200,19 @@ public final class DiskBudget {
         if (bytes <= SMALL_BYTES) {
             return unwrittenBytes;
         }
+        boolean isSnapshot = reservation.work() == Work.SNAPSHOT;
         long othersBytes = reservations.stream()
                 .filter(other -> other != reservation)
+                // A restore has reserved the space for its own snapshots.
+                .filter(other -> !isSnapshot || other.work() != Work.RESTORE)
                 .mapToLong(DiskReservation::unwrittenBytes)
                 .sum();
-        return unwrittenBytes + othersBytes + headroomBytes();
+        return unwrittenBytes + othersBytes + leftBytes(reservation.work(), bytes);
+    }
+
+    /** Returns what work must leave free. A small snapshot leaves little, so that a nearly full disk can still drop its logs. */
+    long leftBytes(Work work, long bytes) {
+        return work == Work.SNAPSHOT ? Math.min(bytes, headroomBytes() / 2) : headroomBytes();
     }
 
     /** Changes a reservation without a check. */
@@ -221,8 +233,16 @@ public final class DiskBudget {
     /** Records that work of {@code bytes} does not fit, and returns the exception for it. The work then deletes what it wrote. */
     synchronized IOException refuse(DiskReservation reservation, long bytes) {
         long neededBytes = neededBytes(reservation, bytes);
+        // A refused restore also deletes its upload, and needs that space again when it is repeated.
+        long uploadedBytes = reservations.stream()
+                .filter(other ->
+                        other != reservation && other.work() == Work.RESTORE && other.work() == reservation.work())
+                .mapToLong(DiskReservation::writtenBytes)
+                .sum();
         Refusal refusal = new Refusal(
-                bytes, neededBytes + reservation.writtenBytes(), machine.clock().nanoTime());
+                bytes,
+                neededBytes + reservation.writtenBytes() + uploadedBytes,
+                machine.clock().nanoTime());
         refusals.merge(
                 reservation.work(),
                 refusal,
@@ -231,7 +251,7 @@ public final class DiskBudget {
                         : next);
         return new DiskFullException("the disk of " + directory + " lacks "
                 + mebibytes(Math.max(1, neededBytes - freeBytes())) + " MiB for " + reservation.work().description
-                + " of " + mebibytes(bytes) + " MiB, beside " + mebibytes(headroomBytes())
+                + " of " + mebibytes(bytes) + " MiB, beside " + mebibytes(leftBytes(reservation.work(), bytes))
                 + " MiB for logs and databases; free space there");
     }
 
