@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -70,6 +71,9 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
     private final Executor background;
     private final RecoveryCoordinator coordinator;
     private final Map<String, RecoverableGroup> groups = new ConcurrentSkipListMap<>();
+
+    /** The groups whose transport a plan has closed. A later plan may keep their cluster, but only a start connects them again. */
+    private final Set<String> isolated = ConcurrentHashMap.newKeySet();
 
     /** The clusters that the nodes in the settings have recovered. They are asked once, for all groups. */
     private final Supplier<Map<String, String>> recoveredByPeers = new Lazy<>(this::askPeers);
@@ -189,35 +193,42 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
                 .toList();
     }
 
-    /** Returns whether the plan gives a running copy its new cluster at the next start. */
+    /** Returns whether a running copy needs a restart to follow the plan. */
     boolean awaitsRestart(NodeConfig config) {
         StagedPlan staged = plan;
         RecoverableGroup group = groups.get(Addresses.groupAt(config.advertise()));
         if (group == null) {
             return false;
         }
+        boolean isIsolated = isolated.contains(group.name());
         long incarnation = group.directory().map(DataDirectory::incarnation).orElse(0L);
         return staged.order(group.name())
-                .filter(order -> order.forcedOn(group.birth(), incarnation).isPresent()
-                        || (group.status().lastIndex() == 0
-                                && order.makesJoin(group.birth(), staged.lost())
-                                && groupId(group.name()).isEmpty()))
-                .isPresent();
+                .map(order -> order.needsRestart(
+                        group.birth(),
+                        incarnation,
+                        group.status().lastIndex() == 0 && groupId(group.name()).isEmpty(),
+                        isIsolated,
+                        staged.lost()))
+                .orElse(isIsolated);
     }
 
     synchronized void add(RecoverableGroup group) {
         groups.put(group.name(), group);
+        isolated.remove(group.name());
         plan.order(group.name()).ifPresent(order -> isolateIfRetired(group, order));
     }
 
     void remove(RecoverableGroup group) {
-        groups.remove(group.name(), group);
+        if (groups.remove(group.name(), group)) {
+            isolated.remove(group.name());
+        }
     }
 
-    private static void isolateIfRetired(RecoverableGroup group, GroupOrder order) {
+    private void isolateIfRetired(RecoverableGroup group, GroupOrder order) {
         if (order.retired().contains(group.birth().cluster())) {
             group.engine().holdElections(true);
             group.engine().transport().close();
+            isolated.add(group.name());
         }
     }
 
@@ -252,7 +263,14 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         SurvivorReport.Node self =
                 new SurvivorReport.Node(id, config.name(), config.advertise().toString());
         return new SurvivorReport(
-                self, !config.inMemory(), copies, unavailable, catalog(deadlineNanos), known, staged.orders());
+                self,
+                !config.inMemory(),
+                copies,
+                unavailable,
+                catalog(deadlineNanos),
+                known,
+                staged.orders(),
+                new TreeSet<>(isolated));
     }
 
     /** A catalog that still replays its log would list groups that are deleted. */

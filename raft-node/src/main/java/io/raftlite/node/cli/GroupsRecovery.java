@@ -121,7 +121,8 @@ final class GroupsRecovery {
                 List.of(),
                 Optional.empty(),
                 List.of(),
-                List.of());
+                List.of(),
+                Set.of());
         Set<String> unseen = new TreeSet<>(survivors);
         unseen.remove(self);
         return RecoveryPlanner.plan(List.of(own), lost, unseen);

@@ -45,6 +45,18 @@ public record GroupOrder(
         return !cluster.isEmpty() && (retired.contains(empty.cluster()) || isLostFounder);
     }
 
+    /**
+     * Returns whether a restart gives a copy its new cluster, lets it join, or connects it again.
+     *
+     * @param mayJoin whether the copy is empty, and not of a run-time group
+     * @param isIsolated whether this plan or an earlier one has cut the copy off from its peers
+     */
+    public boolean needsRestart(Birth copy, long incarnation, boolean mayJoin, boolean isIsolated, Set<String> lost) {
+        return forcedOn(copy, incarnation).isPresent()
+                || (mayJoin && makesJoin(copy, lost))
+                || (isIsolated && !retired.contains(copy.cluster()));
+    }
+
     /** Returns the steps of the next change of members; none once the group is as planned. */
     public List<ConfigurationChange.Step> nextSteps(Configuration current) {
         List<ConfigurationChange.Step> steps = new ArrayList<>();

@@ -214,15 +214,14 @@ public final class RecoveryCoordinator {
         return reports.map(report -> report.self().id());
     }
 
-    /** A restart gives a copy its new cluster, or lets an empty one join. */
     private static boolean needsRestart(SurvivorReport report, Map<String, GroupOrder> orders, Set<String> lost) {
-        return report.copies().stream().anyMatch(copy -> Optional.ofNullable(orders.get(copy.group()))
-                .filter(order ->
-                        order.forcedOn(copy.birth(), copy.incarnation()).isPresent()
-                                || (copy.last().index() == 0
-                                        && copy.groupId().isEmpty()
-                                        && order.makesJoin(copy.birth(), lost)))
-                .isPresent());
+        return report.copies().stream().anyMatch(copy -> {
+            boolean mayJoin = copy.last().index() == 0 && copy.groupId().isEmpty();
+            boolean isIsolated = report.isolated().contains(copy.group());
+            return Optional.ofNullable(orders.get(copy.group()))
+                    .map(order -> order.needsRestart(copy.birth(), copy.incarnation(), mayJoin, isIsolated, lost))
+                    .orElse(isIsolated);
+        });
     }
 
     private static JsonBuilder describe(

@@ -4,6 +4,7 @@ import io.raftlite.node.catalog.Catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -15,6 +16,7 @@ import java.util.TreeMap;
  * @param catalog the catalog, as far as the node has applied it
  * @param known the other nodes that it has heard of; one node may be listed with several addresses
  * @param staged the orders that it has yet to complete
+ * @param isolated the groups that a plan has cut off from their peers until their next start
  */
 public record SurvivorReport(
         Node self,
@@ -23,7 +25,8 @@ public record SurvivorReport(
         List<Unavailable> unavailable,
         Optional<Catalog.State> catalog,
         List<Node> known,
-        List<GroupOrder> staged) {
+        List<GroupOrder> staged,
+        Set<String> isolated) {
 
     /**
      * A node of the cluster.

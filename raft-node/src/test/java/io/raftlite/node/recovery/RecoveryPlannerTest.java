@@ -113,7 +113,8 @@ class RecoveryPlannerTest {
                         node.equals("E") ? unavailable : List.of(),
                         Optional.of(catalog),
                         List.of(),
-                        List.of()))
+                        List.of(),
+                        Set.of()))
                 .toList();
         List<GroupDecision> decisions = RecoveryPlanner.plan(reports, nodes(lost), Set.of());
         return decisions.get(decisions.size() - 1);
@@ -173,6 +174,20 @@ class RecoveryPlannerTest {
         assertThat(order.makesJoin(copies.get(1).birth(), nodes("AD")))
                 .as("as the new disk of a lost founder")
                 .isFalse();
+    }
+
+    @Test
+    void a_copy_that_an_earlier_plan_has_cut_off_needs_a_restart_although_its_group_is_kept() {
+        new Disk("B", "ABC").endsAt(5);
+        new Disk("C", "ABC").endsAt(5);
+        Copy copy = copies.get(0);
+
+        GroupOrder order = plan("A").order();
+
+        assertThat(order.needsRestart(copy.birth(), copy.incarnation(), false, false, nodes("A")))
+                .isFalse();
+        assertThat(order.needsRestart(copy.birth(), copy.incarnation(), false, true, nodes("A")))
+                .isTrue();
     }
 
     @Test
