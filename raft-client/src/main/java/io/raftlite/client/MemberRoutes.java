@@ -37,6 +37,10 @@ final class MemberRoutes implements Interceptor {
 
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** How often one endpoint is asked to forward a request: a load balancer may choose a node that is down, or of release 1.2. */
+    private static final int MAX_ATTEMPTS = 5;
+
     private static final int MAX_PORTS = 1_024;
     private static final int MAX_PROBLEM_BYTES = 16 << 10;
 
@@ -196,16 +200,24 @@ final class MemberRoutes implements Interceptor {
                 .filter(endpoint -> !failed.contains(endpoint.getRawAuthority()))
                 .toList();
         for (URI endpoint : working.isEmpty() ? given : working) {
-            try {
-                Response response = atGiven(chain, endpoint, caller.redirect(chain.request(), endpoint, path));
-                if (response.header(FORWARDED) != null || isFinal(response, isRead)) {
-                    return Optional.of(response);
+            for (int i = 0; i < MAX_ATTEMPTS; i++) {
+                try {
+                    Response response = atGiven(chain, endpoint, caller.redirect(chain.request(), endpoint, path));
+                    if (response.header(FORWARDED) != null || isFinal(response, isRead)) {
+                        return Optional.of(response);
+                    }
+                    try (response) {
+                        if (peek(response).code().equals("not-forwarded")) {
+                            break;
+                        }
+                    }
+                } catch (IOException failure) {
+                    if (chain.call().isCanceled() || (!isRead && HttpCaller.isSent(chain.call()))) {
+                        throw failure;
+                    }
+                    break;
                 }
-                response.close();
-            } catch (IOException failure) {
-                if (chain.call().isCanceled() || (!isRead && HttpCaller.isSent(chain.call()))) {
-                    throw failure;
-                }
+                HttpCaller.markUnsent(chain.call());
             }
             HttpCaller.markUnsent(chain.call());
         }
@@ -220,13 +232,17 @@ final class MemberRoutes implements Interceptor {
         if (response.code() == 401 || response.code() == 403) {
             return true;
         }
-        NodeResponse read = new NodeResponse(
+        NodeResponse read = peek(response);
+        return !isRead
+                && !read.problem().map(NodeResponse.Problem::isNotApplied).orElse(read.isRefusal());
+    }
+
+    private static NodeResponse peek(Response response) throws IOException {
+        return new NodeResponse(
                 response.request().url().uri(),
                 response.code(),
                 "",
                 response.peekBody(MAX_PROBLEM_BYTES).string());
-        return !isRead
-                && !read.problem().map(NodeResponse.Problem::isNotApplied).orElse(read.isRefusal());
     }
 
     private Response atGiven(Chain chain, URI endpoint, Request request) throws IOException {

@@ -76,6 +76,22 @@ class MemberRoutesTest {
     }
 
     @Test
+    void a_load_balancer_that_has_chosen_a_node_of_release_1_2_is_asked_again() {
+        leader.on("/livez", FakeNode.broken());
+        balancer.on(
+                forward,
+                problem(404, "no-such-path", "not-applied", false),
+                new Response(502, "Bad Gateway"),
+                new Response(403, "{}"));
+        Endpoints given = new Endpoints(List.of(balancer.url()));
+
+        try (HttpCaller caller = new HttpCaller(LIMIT, given, FakeNode.noSecurity(), true)) {
+            assertThat(caller.get(leader.url(), "/groups", LIMIT).join().status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @Test
     void a_member_that_responds_again_is_used_when_no_node_can_forward_to_it() {
         leader.on("/livez", FakeNode.broken(), new Response(200, "{}"));
         balancer.on("/submit", ledBy(leader)).on(forward, problem(503, "not-forwarded", "not-applied", true));
