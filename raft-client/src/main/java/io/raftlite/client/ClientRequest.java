@@ -141,6 +141,11 @@ record ClientRequest(
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
         }
+        if (isWrite && isRepeatable && pathAndQuery.startsWith(GroupRequests.OF_CATALOG + "/")) {
+            // A follower needs about eight round trips for a change of the catalog. Three attempts still fit.
+            Duration longer = Durations.min(left.dividedBy(3), usual.multipliedBy(2));
+            return longer.compareTo(usual) > 0 ? longer : Durations.min(left, usual);
+        }
         return isOnce() ? left : Durations.min(left, usual);
     }
 

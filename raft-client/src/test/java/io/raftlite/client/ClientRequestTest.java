@@ -37,4 +37,14 @@ class ClientRequestTest {
         assertThat(body).doesNotContain("\n");
         assertThat(Json.string(Json.object(body).orElseThrow(), "command")).isEqualTo(command);
     }
+
+    @Test
+    void a_change_of_the_catalog_gets_longer_attempts_if_there_is_time_for_three() {
+        ClientRequest create = ClientRequest.put(GroupRequests.OF_CATALOG + "/orders", Json.of("kind", "store"));
+        Duration usual = Duration.ofSeconds(3);
+
+        assertThat(create.attemptTimeout(Duration.ofSeconds(30), usual)).hasSeconds(6);
+        assertThat(create.attemptTimeout(Duration.ofSeconds(9), usual)).hasSeconds(3);
+        assertThat(create.attemptTimeout(Duration.ofSeconds(1), usual)).hasSeconds(1);
+    }
 }
