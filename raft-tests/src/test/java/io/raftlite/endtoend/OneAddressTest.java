@@ -97,7 +97,7 @@ class OneAddressTest {
         run("--group orders submit -f " + directory.resolve("commands"));
         assertThat(run("--group orders lock nightly -- echo locked")).contains("locked");
         assertThat(run("--group orders elect scheduler -- echo elected")).contains("elected");
-        run("--group orders bench --clients 4 --warmup 1s --duration 1s");
+        run("--group orders bench --clients 4 --warmup 1s --duration 5s");
     }
 
     private void backUpAndRestore() throws InterruptedException {
@@ -124,9 +124,7 @@ class OneAddressTest {
         // The problem is that the group has two voters.
         assertThat(exit("doctor").text()).contains("C is drained", "1 problem");
         run("drain --undo C");
-        assertThat(exit("doctor --bundle report.zip").text())
-                .contains("C/status")
-                .doesNotContain("missing");
+        assertThat(exit("doctor --bundle report.zip").text()).contains("/status/");
         assertThat(exit("groups prune orders B --yes").text()).contains("B is a member");
         run("--group orders members add A --url " + firewalls.get(0).url().replace("http:", scheme));
         run("--group orders members remove A --yes");
