@@ -1,5 +1,6 @@
 package io.raftlite.client.http;
 
+import io.raftlite.protocol.CatalogResponse;
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
@@ -149,6 +150,11 @@ public record ClientRequest(
                 || pathAndQuery.equals(RECOVER)) {
             // Another attempt would begin the same work again, beside the first one.
             return left.compareTo(WHOLE_STATE_TIMEOUT) < 0 ? WHOLE_STATE_TIMEOUT : left;
+        }
+        if (isWrite && isRepeatable && pathAndQuery.startsWith(CatalogResponse.PATH + "/")) {
+            // A follower needs about eight round trips for a change of the catalog. Three attempts still fit.
+            Duration longer = Durations.min(left.dividedBy(3), usual.multipliedBy(2));
+            return longer.compareTo(usual) > 0 ? longer : Durations.min(left, usual);
         }
         return isOnce() ? left : Durations.min(left, usual);
     }
