@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CatalogResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class ClientRequestTest {
 
     @Test
     void a_change_of_the_catalog_gets_longer_attempts_if_there_is_time_for_three() {
-        ClientRequest create = ClientRequest.put(GroupRequests.OF_CATALOG + "/orders", Json.of("kind", "store"));
+        ClientRequest create = ClientRequest.put(CatalogResponse.PATH + "/orders", Json.of("kind", "store"));
         Duration usual = Duration.ofSeconds(3);
 
         assertThat(create.attemptTimeout(Duration.ofSeconds(30), usual)).hasSeconds(6);

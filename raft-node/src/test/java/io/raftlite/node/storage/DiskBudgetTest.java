@@ -169,9 +169,9 @@ class DiskBudgetTest {
     void own_snapshot_may_use_the_space_of_a_restore_but_not_that_of_a_copy() throws IOException {
         totalBytes = 160 * MIB;
         freeBytes = 46 * MIB;
-        try (DiskReservation unused = reserve(Work.RESTORE, 30 * MIB)) {
-            save(snapshots(), 12);
-        }
+        DiskReservation restore = reserve(Work.RESTORE, 30 * MIB);
+        save(snapshots(), 12);
+        restore.close();
 
         reserve(Work.COPY, 30 * MIB);
 
