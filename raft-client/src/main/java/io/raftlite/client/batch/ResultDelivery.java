@@ -34,6 +34,9 @@ final class ResultDelivery {
     private final CallbackDispatcher dispatcher = new CallbackDispatcher();
 
     /** Set while a thread delivers results. */
+    @SuppressWarnings(
+            "ThreadLocalUsage") // One client's delivery must not defer another's writes. Each delivery clears its
+    // value.
     private final ThreadLocal<@Nullable Flushes> flushes = new ThreadLocal<>();
 
     /** Runs {@code flush} at the end of this thread's delivery; returns false if this thread delivers nothing. */

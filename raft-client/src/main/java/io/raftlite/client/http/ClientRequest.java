@@ -1,9 +1,9 @@
 package io.raftlite.client.http;
 
-import io.raftlite.protocol.CatalogResponse;
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.DigestComparison;

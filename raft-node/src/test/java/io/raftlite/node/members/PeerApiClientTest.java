@@ -41,7 +41,7 @@ class PeerApiClientTest {
         Duration brief = Duration.ofMillis(1);
         try (PeerApiClient near = new PeerApiClient(Security.NONE, Optional.empty());
                 PeerApiClient far = new PeerApiClient(Security.NONE, Optional.empty(), Duration.ofMinutes(1));
-                ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+                ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 FakeLeader distant = new FakeLeader(exchange -> {
                     var unused = near.tryStatus("http://127.0.0.1:" + silent.getLocalPort(), brief.multipliedBy(100));
                     exchange.sendResponseHeaders(200, 2);
