@@ -90,9 +90,13 @@ final class ClusterInspector {
         return server == null || !server.isRunning() || !isMember(server);
     }
 
-    private static boolean agrees(SimServer server, SimServer leader) {
+    private boolean agrees(SimServer server, SimServer leader) {
         Status status = server.status();
-        return server.storage().last().equals(leader.storage().last())
+        // A jump is committed before any log has reached its target.
+        boolean isJumping =
+                committedLog.isJumpTarget(committedLog.lastIndex()) && status.lastIndex() < committedLog.lastIndex();
+        return !isJumping
+                && server.storage().last().equals(leader.storage().last())
                 && status.appliedIndex() == status.lastIndex()
                 && server.isIdle()
                 && status.leader().equals(leader.id());
