@@ -261,6 +261,7 @@ final class GroupPlanner {
                 .filter(copy -> copy.isPending() && copy.configuration().recoveries() == done)
                 .filter(copy -> Nodes.of(copy.configuration().members()).ids().equals(nodes(continuing)))
                 .filter(copy -> continuing.stream().allMatch(other -> canContinueIn(other, copy)))
+                .filter(copy -> admitEachOther(continuing, copy.cluster()))
                 .findFirst();
         if (begun.isPresent()) {
             return order(begun.get().cluster(), retired, Optional.of(begun.get().configuration()), List.of());
@@ -276,6 +277,13 @@ final class GroupPlanner {
                 && (copy.cluster().equals(pending.cluster())
                         || copy.configuration().recoveries()
                                 < pending.configuration().recoveries());
+    }
+
+    /** A copy that was recovered on its own may have recorded an earlier disk of another survivor, and refuses the present one. */
+    private static boolean admitEachOther(List<Copy> continuing, String cluster) {
+        return continuing.stream()
+                .filter(copy -> copy.cluster().equals(cluster))
+                .allMatch(copy -> continuing.stream().allMatch(other -> other.isMemberOf(copy.configuration())));
     }
 
     private static Member voter(Copy copy, Copy source) {

@@ -264,6 +264,28 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void a_plan_in_which_one_survivor_has_recorded_an_earlier_disk_of_another_is_replaced() {
+        List.of("C", "D").forEach(node -> new Disk(node, "ABCD").endsAt(7));
+        GroupDecision first = plan("AB");
+        new Disk("C", "").after(first).endsAt(7);
+        List<Member> present = List.of(
+                new Member(NodeId.of("C"), "http://C:1", Member.Kind.VOTER, 'C'),
+                new Member(NodeId.of("D"), "http://D:1", Member.Kind.VOTER, 99));
+        new Disk("D", "")
+                .after(first)
+                .with(disk -> {
+                    disk.incarnation = 99;
+                    disk.members = new Configuration(present, List.of(), 1);
+                })
+                .endsAt(9);
+
+        GroupOrder second = plan("AB").order();
+
+        assertThat(second.retired()).containsExactly(first.order().cluster());
+        assertThat(second.forced().orElseThrow().members()).isEqualTo(present);
+    }
+
+    @Test
     void a_plan_whose_first_election_lacks_a_vote_is_replaced() {
         List.of("C", "D", "E").forEach(node -> new Disk(node, "ABCde").endsAt(9));
         GroupDecision first = plan("AB");
