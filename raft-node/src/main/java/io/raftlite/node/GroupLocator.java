@@ -149,9 +149,12 @@ final class GroupLocator {
 
     /** Returns the ports of the other nodes that may run a group. One that the catalog lacks may have been deleted. */
     List<String> otherHosts(String group) {
+        boolean isFixed = catalog.filter(
+                        own -> !own.state().nodesWithFixed(group).isEmpty())
+                .isPresent();
         Collection<String> ports = catalog.flatMap(own -> own.state().group(group))
                 .map(listed -> listed.members().addresses().values())
-                .orElseGet(() -> hasOnlyCatalog() ? List.of() : nodes());
+                .orElseGet(() -> hasOnlyCatalog() && !isFixed ? List.of() : nodes());
         String self = Addresses.port(host.config().advertise().toString());
         return ports.stream().filter(port -> !port.equals(self)).toList();
     }

@@ -13,6 +13,9 @@ import io.raftlite.node.store.OneNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -277,6 +280,25 @@ class OneLogTest {
         RaftGroups joiner = startGroups("C", joining("C"));
 
         assertThatThrownBy(() -> joiner.group("orders", new Sum())).hasMessageContaining("was created at run time");
+    }
+
+    @Test
+    void a_node_without_fixed_groups_forwards_a_request_for_one() throws Exception {
+        startFounder("A");
+        startFounder("B");
+        RaftNode fixed = startFounder("C").group("orders", Set.of("C"), new Sum());
+        add(fixed, 5);
+        HttpRequest members = HttpRequest.newBuilder(urls.get("A").resolve("/groups/orders/api/v1/members"))
+                .header("Accept", "application/json")
+                .build();
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+        await().atMost(WAIT)
+                .until(
+                        () -> http.send(members, HttpResponse.BodyHandlers.discarding())
+                                .statusCode(),
+                        status -> status == 200);
     }
 
     @Test

@@ -55,7 +55,7 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         }
 
         /** Returns the names of the nodes whose programs start a group with this name by themselves. */
-        List<String> nodesWithFixed(String group) {
+        public List<String> nodesWithFixed(String group) {
             return nodes.values().stream()
                     .filter(node -> node.hasFixed(group))
                     .map(Register::name)
