@@ -10,6 +10,9 @@ module io.raftlite.common {
             io.raftlite.client,
             io.raftlite.http,
             io.raftlite.node;
+    exports io.raftlite.placement to
+            io.raftlite.client,
+            io.raftlite.node;
     exports io.raftlite.protocol to
             io.raftlite.client,
             io.raftlite.http,

@@ -505,6 +505,24 @@ public final class ClusterAdmin {
         return new GroupChanges(cluster).create(name, kind, nodes, wait);
     }
 
+    /** Creates a group with this many voters, on the nodes that {@link #chooseNodes} returns. It can be repeated. */
+    public boolean createGroup(String name, String kind, int replicas, Duration wait) {
+        return createGroup(name, kind, chooseNodes(name, kind, replicas), wait);
+    }
+
+    /**
+     * Returns the ids of the best nodes for a new group: in different zones, and with the fewest groups. Only nodes that respond,
+     * can run the kind, and have disk space are chosen. If the group exists with that many voters, it returns those.
+     *
+     * @throws Refused with the code {@code invalid-change} if too few nodes can take it, or it has another number of voters
+     */
+    public List<String> chooseNodes(String name, String kind, int replicas) {
+        if (replicas < 1) {
+            throw new IllegalArgumentException("replicas " + replicas + " must be 1 or more");
+        }
+        return PlacementRequests.of(cluster).chooseNodes(Endpoint.requireGroup(name), kind, replicas);
+    }
+
     /**
      * Creates a group with the state in a backup. Its indexes, terms and time continue above those of the backup. With the same
      * file it can be repeated.
@@ -527,6 +545,41 @@ public final class ClusterAdmin {
      */
     public boolean moveGroup(String name, String from, String to, Duration wait) {
         return new GroupChanges(cluster).move(name, from, to, wait);
+    }
+
+    /**
+     * Plans the fewest moves that spread the voters of each created group over the zones, and then give all nodes equally many
+     * groups. It changes nothing. Each group keeps its number of voters, and goes only to nodes that respond, can run its kind,
+     * and have the disk space.
+     */
+    public MovePlan planRebalance() {
+        return PlacementRequests.of(cluster).rebalance();
+    }
+
+    /**
+     * Plans the moves that take the votes of a node in created groups to other nodes, by the rules of {@link #planRebalance}. It
+     * changes nothing. The node may be down. After the moves, {@link #remove} it from the groups that still have it, and from
+     * {@link Groups#CATALOG} last.
+     */
+    public MovePlan planRemoval(String node) {
+        return PlacementRequests.of(cluster).remove(node);
+    }
+
+    /**
+     * Makes the moves of a plan, and returns when all are done. Those of a group that was deleted meanwhile are left out. After a
+     * failure or an interrupt, the cluster completes the moves that have begun; plan again to continue with the others.
+     *
+     * @param parallel how many groups move at a time
+     * @param wait how long each move may take
+     * @param onMoved gets each move when it is done, on the calling thread
+     * @throws Refused with the code {@code not-caught-up} if a move takes longer
+     */
+    public void moveGroups(MovePlan plan, int parallel, Duration wait, Consumer<MovePlan.Move> onMoved)
+            throws InterruptedException {
+        if (parallel < 1) {
+            throw new IllegalArgumentException("parallel " + parallel + " must be 1 or more");
+        }
+        new GroupMover(cluster, plan.moves(), wait).run(parallel, onMoved);
     }
 
     /**

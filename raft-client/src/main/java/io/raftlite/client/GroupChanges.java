@@ -88,13 +88,19 @@ record GroupChanges(ClientContext cluster) {
     }
 
     boolean move(String name, String from, String to, Duration wait) {
+        Deadline deadline = Deadline.in(wait);
+        return await(moveRequest(name, id(name), from, to), deadline);
+    }
+
+    /** Returns the id of the group that has a name now; empty if there is none. */
+    String id(String name) {
+        return read(name, this::anyCatalog).id();
+    }
+
+    static ClientRequest moveRequest(String name, String id, String from, String to) {
         JsonObject body = Json.of("from", from);
         body.addProperty("to", to);
-        Deadline deadline = Deadline.in(wait);
-        return await(
-                ClientRequest.post(pathWithId(name, read(name, this::anyCatalog)), body)
-                        .repeatable(),
-                deadline);
+        return ClientRequest.post(pathWithId(name, id), body).repeatable();
     }
 
     /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
@@ -107,7 +113,7 @@ record GroupChanges(ClientContext cluster) {
                     "unknown-group",
                     Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
         }
-        return await(ClientRequest.delete(pathWithId(name, target)), deadline);
+        return await(ClientRequest.delete(pathWithId(name, target.id())), deadline);
     }
 
     /** @param copy returns a copy of the catalog, for nodes of release 1.2, which have no linearizable read of it */
@@ -136,8 +142,8 @@ record GroupChanges(ClientContext cluster) {
         return new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported);
     }
 
-    private static String pathWithId(String name, CatalogResponse.Entry target) {
-        return path(name) + "?id=" + URLEncoder.encode(target.id(), StandardCharsets.UTF_8);
+    private static String pathWithId(String name, String id) {
+        return path(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
     }
 
     private static String path(String name) {
@@ -165,7 +171,7 @@ record GroupChanges(ClientContext cluster) {
         }
     }
 
-    private static Refused unsupported() {
+    static Refused unsupported() {
         return new Refused(
                 "these nodes cannot create, move or delete groups at run time",
                 "no-such-path",

@@ -8,9 +8,11 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
+import io.raftlite.placement.Overview;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
@@ -67,15 +69,25 @@ record GroupRequests(ClientContext cluster) {
                 .map(Map.Entry::getKey);
     }
 
-    /** @param named gets the nodes that the responses name */
+    /** Returns all nodes and groups, with what the {@link io.raftlite.placement.Planner} must know about them. */
+    OverviewResponse overview() {
+        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), GroupsResponse.DETAILS);
+        return Overview.of(newestCatalog(lists), lists.values());
+    }
+
     private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
+        return listAtAllNodes(named, GroupsResponse.PATH);
+    }
+
+    /** @param named gets the nodes that the responses name */
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, String path) {
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
         Set<URI> asked = new HashSet<>();
         List<URI> next = cluster.endpoints().withOtherNodes();
         for (int round = 0; round < MAX_ROUNDS && !next.isEmpty(); round++) {
             asked.addAll(next);
-            lists.putAll(listAtEach(next));
-            if (lists.isEmpty() && !listAtAny(lists)) {
+            lists.putAll(listAtEach(next, path));
+            if (lists.isEmpty() && !listAtAny(lists, path)) {
                 break;
             }
             lists.values().forEach(list -> list.nodes()
@@ -110,14 +122,14 @@ record GroupRequests(ClientContext cluster) {
                                 list.isFromNode() && list.json().has("groups")));
     }
 
-    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes) {
+    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes, String path) {
         cluster.requireOpen();
         Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
         for (URI node : nodes) {
             responses.put(
                     node,
                     cluster.caller()
-                            .get(node, GroupsResponse.PATH, Durations.min(cluster.timeout(), MAX_TIMEOUT))
+                            .get(node, path, Durations.min(cluster.timeout(), MAX_TIMEOUT))
                             .handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
@@ -128,10 +140,10 @@ record GroupRequests(ClientContext cluster) {
     }
 
     /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
-    private boolean listAtAny(Map<URI, GroupsResponse> lists) {
+    private boolean listAtAny(Map<URI, GroupsResponse> lists, String path) {
         try {
-            NodeResponse list = ClientContext.await(cluster.calls()
-                    .begin(() -> cluster.leader().send(ClientRequest.get(GroupsResponse.PATH)), same -> same));
+            NodeResponse list = ClientContext.await(
+                    cluster.calls().begin(() -> cluster.leader().send(ClientRequest.get(path)), same -> same));
             lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
             return true;
         } catch (Refused refusal) {

@@ -3,6 +3,7 @@ package io.raftlite.node;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.Member;
+import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.common.Timer;
 import io.raftlite.node.api.MembershipView;
@@ -13,9 +14,12 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.GroupsResponse.GroupDetails;
+import io.raftlite.protocol.GroupsResponse.NodeDetails;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -39,6 +43,9 @@ final class GroupLocator {
     private static final long OPENING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
+
+    /** A healthy member of a busy group is behind by the appends in flight, which are fewer. */
+    private static final long LAGGING_ENTRIES = 10_000;
 
     private final NodeHost host;
     private final HostedGroups groups;
@@ -66,19 +73,35 @@ final class GroupLocator {
 
     /** Lists the groups that run here, and the nodes that may have others. */
     GroupsResponse list() {
-        return list(Optional.empty());
+        return list(Optional.empty(), Optional.empty());
     }
 
-    private GroupsResponse list(Optional<Map<String, String>> states) {
+    private GroupsResponse list(Optional<Map<String, String>> states, Optional<NodeDetails> details) {
         return new GroupsResponse(
                 host.config().self().value(),
                 host.config().name(),
                 groups.all().entrySet().stream()
-                        .map(group -> describe(group.getKey(), group.getValue()))
+                        .map(group -> describe(group.getKey(), group.getValue(), details.isPresent()))
                         .toList(),
                 List.copyOf(nodes()),
                 catalog.stream().mapToLong(own -> own.state().index()).findAny(),
-                states);
+                states,
+                details);
+    }
+
+    /** Adds what an overview of the cluster needs to know about this node. Reads the disk. */
+    GroupsResponse listWithDetails() {
+        Optional<DiskBudget.Report> disk = host.diskBudget().report();
+        return list(
+                Optional.empty(),
+                Optional.of(new NodeDetails(
+                        host.config().tuning().zone(),
+                        host.drain().isDrained(),
+                        catalog.map(ManagedGroups::kinds).orElse(List.of()),
+                        disk.stream().mapToLong(DiskBudget.Report::freeBytes).findAny(),
+                        disk.stream()
+                                .mapToLong(DiskBudget.Report::availableBytes)
+                                .findAny())));
     }
 
     /** Adds which nodes are down or drained. It asks them, because a follower does not notice the end of another follower. */
@@ -98,11 +121,11 @@ final class GroupLocator {
                 .thenApply(done -> {
                     Map<String, String> known = new TreeMap<>();
                     states.forEach((port, state) -> known.put(port, state.join()));
-                    return list(Optional.of(known));
+                    return list(Optional.of(known), Optional.empty());
                 });
     }
 
-    private GroupsResponse.Group describe(String name, RaftNode group) {
+    private GroupsResponse.Group describe(String name, RaftNode group, boolean hasDetails) {
         Status status = group.status();
         MembershipView names = new MembershipView(group);
         List<GroupNode> members = status.configuration().members().stream()
@@ -117,7 +140,21 @@ final class GroupLocator {
                 names.leader(),
                 group.stopped().isCompletedExceptionally(),
                 inventory.isOrphan(name),
-                members);
+                members,
+                hasDetails ? Optional.of(details(group, status)) : Optional.empty());
+    }
+
+    private static GroupDetails details(RaftNode group, Status status) {
+        long timeoutNanos = group.config().electionTimeout().toNanos();
+        return new GroupDetails(
+                group.diskBytes(),
+                status.configuration().voters().stream().map(NodeId::value).toList(),
+                status.peers().stream()
+                        .filter(peer -> peer.installing()
+                                || status.lastIndex() - peer.matchIndex() > LAGGING_ENTRIES
+                                || (peer.matchIndex() < status.commitIndex() && peer.silenceNanos() > timeoutNanos))
+                        .map(peer -> peer.id().value())
+                        .toList());
     }
 
     /** Returns the ports of all nodes that this one knows. The settings may name replaced ones, so the catalog overrules them. */

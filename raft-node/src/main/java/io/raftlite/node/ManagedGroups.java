@@ -148,8 +148,9 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
             }
         });
         CompletableFuture<Void> reopened = opener.ended();
-        CatalogCommand.Register self =
-                new CatalogCommand.Register(status().self().value(), config.name(), new TreeSet<>(kinds.keySet()));
+        CatalogCommand.Register self = new CatalogCommand.Register(
+                        status().self().value(), config.name(), new TreeSet<>(kinds.keySet()))
+                .inZone(config.tuning().zone());
         ReconcilePlanner plan =
                 new ReconcilePlanner(clusterName, config.tuning().isStandby() ? self.asStandby() : self);
         Reconciler reconciler = new Reconciler(config.name(), plan, this, this);
@@ -177,6 +178,11 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
         wake();
         // The program may expect to find its groups.
         reopened.join();
+    }
+
+    /** Returns the kinds of state machines that this node can run. */
+    List<String> kinds() {
+        return List.copyOf(kinds.keySet());
     }
 
     /** Reads the identity of a group that has data here. */

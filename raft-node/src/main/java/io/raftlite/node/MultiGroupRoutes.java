@@ -29,6 +29,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.protocol.OverviewResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -67,6 +68,7 @@ final class MultiGroupRoutes implements ResponseContext {
     private final Optional<GroupAdmin> admin;
     private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
+    private final ClusterSurvey survey;
     private final GroupReadiness inventory;
     private final NodeHost host;
     private final AccessDeniedLog refusals;
@@ -80,10 +82,12 @@ final class MultiGroupRoutes implements ResponseContext {
             Optional<GroupAdmin> admin,
             Optional<GroupRestorer> restorer,
             GroupLocator locator,
+            ClusterSurvey survey,
             GroupReadiness inventory) {
         this.host = host;
         this.scrapes = new SerialExecutor(host.background());
         this.locator = locator;
+        this.survey = survey;
         this.inventory = inventory;
         this.admin = admin;
         this.restorer = restorer;
@@ -101,7 +105,9 @@ final class MultiGroupRoutes implements ResponseContext {
             UnaryOperator<HttpHandler> web) {
         List<Route> routes = new ArrayList<>(List.of(
                 new Route(Permission.READ, "GET", "/", this::index),
-                new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL),
+                new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL, Parameter.DETAILS),
+                new Route(Permission.READ, "GET", OverviewResponse.PATH, request -> survey.overview()
+                        .thenApply(ApiResponse::json)),
                 new Route(Permission.READ, "GET", "/metrics", this::metrics),
                 new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
                 new Route(Permission.NOTHING, "GET", "/readyz", this::readiness, Parameter.ALL),
@@ -110,7 +116,7 @@ final class MultiGroupRoutes implements ResponseContext {
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
         restorer.ifPresent(own -> routes.add(own.route(this)));
         routes.addAll(host.recovery().coordinator().routes(this));
-        admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, this).routes()));
+        admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, survey::chooseNodes, this).routes()));
         routes.add(
                 new Route(Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes))));
         Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
@@ -232,6 +238,9 @@ final class MultiGroupRoutes implements ResponseContext {
     }
 
     private CompletableFuture<ApiResponse> list(ApiRequest request) {
+        if (request.has(Parameter.DETAILS)) {
+            return CompletableFuture.supplyAsync(() -> ApiResponse.json(locator.listWithDetails()), host.background());
+        }
         return (request.has(Parameter.ALL) ? locator.listAndProbe() : completedFuture(locator.list()))
                 .thenApply(ApiResponse::json);
     }

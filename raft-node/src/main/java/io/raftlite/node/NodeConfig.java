@@ -80,7 +80,8 @@ public record NodeConfig(
             long firstIndex,
             Optional<Path> restore,
             boolean hidesCommands,
-            boolean isStandby) {
+            boolean isStandby,
+            String zone) {
         Tuning {
             hosts = List.copyOf(hosts);
             require(snapshotBytes > 0, "snapshotBytes " + snapshotBytes + " must be more than 0");
@@ -97,6 +98,9 @@ public record NodeConfig(
             require(
                     backups.stream().allMatch(schedule -> schedule.every().toMinutes() >= 1 && schedule.keep() >= 1),
                     "backups need an interval of a minute or more, and must keep at least 1");
+            require(
+                    zone.matches("[A-Za-z0-9._-]{0,63}"),
+                    "zone '" + zone + "' must have at most 63 letters, digits, dots, - and _, like eu-1a");
             require(!checkData.isNegative(), "checkData " + checkData + " must be 0 or more");
             require(
                     firstIndex > 0 && firstIndex <= MAX_FIRST_INDEX,
@@ -195,6 +199,7 @@ public record NodeConfig(
         private long snapshotRate = 64 << 20;
         private boolean leaseReads;
         private boolean isStandby;
+        private String zone = "";
         private int priority = 100;
         private Wire wire = Wire.STREAM;
         private List<String> hosts = List.of();
@@ -333,6 +338,15 @@ public record NodeConfig(
          */
         public Builder standby() {
             this.isStandby = true;
+            return this;
+        }
+
+        /**
+         * Names the zone of this node: the nodes that may fail together, such as those of a rack or a data center. The voters of a
+         * run-time group are spread over the zones. A node without one, which is the default, counts as a zone of its own.
+         */
+        public Builder zone(String zone) {
+            this.zone = requireNonNull(zone, "zone");
             return this;
         }
 
@@ -494,7 +508,8 @@ public record NodeConfig(
                             firstIndex,
                             restore,
                             hidesCommands.orElse(tokens.isPresent()),
-                            isStandby));
+                            isStandby,
+                            zone));
         }
 
         private Path defaultDirectory() {

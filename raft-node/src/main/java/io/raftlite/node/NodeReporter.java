@@ -71,6 +71,7 @@ record NodeReporter(
                 Version.text(),
                 startId,
                 url().toString(),
+                config.tuning().zone(),
                 cluster(),
                 raft.logId(),
                 raft.configuration().recoveries(),

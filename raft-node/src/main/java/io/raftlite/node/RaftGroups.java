@@ -134,6 +134,7 @@ public final class RaftGroups implements AutoCloseable {
     private final Optional<GroupAdmin> admin;
     private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
+    private final ClusterSurvey survey;
 
     /** Several groups may be opening, but the factories and the listener of the program are called by one thread at a time. */
     private final Object programCalls = new Object();
@@ -163,8 +164,9 @@ public final class RaftGroups implements AutoCloseable {
                 own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
         this.locator = new GroupLocator(host, groups, managed, inventory);
+        this.survey = new ClusterSurvey(host, locator, admin);
         locator.opening();
-        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, inventory)
+        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, survey, inventory)
                 .handler(
                         host.security(),
                         host.links(),
@@ -295,6 +297,22 @@ public final class RaftGroups implements AutoCloseable {
      */
     public CompletableFuture<Boolean> create(String name, String kind, Set<String> nodes, Duration wait) {
         return admin().create(name, kind, Set.copyOf(nodes), wait);
+    }
+
+    /**
+     * Creates a group on nodes that the cluster chooses: in different {@linkplain NodeConfig.Builder#zone zones}, and with the
+     * fewest groups. Only nodes that respond, can run the kind, and have disk space are chosen.
+     *
+     * @param replicas the number of its voters
+     * @return whether the group has elected a leader within {@code wait}. Fails with {@code Rejected} if too few nodes can take it
+     * @throws IllegalStateException if this node has no kind
+     */
+    public CompletableFuture<Boolean> create(String name, String kind, int replicas, Duration wait) {
+        if (replicas < 1) {
+            throw new IllegalArgumentException("replicas " + replicas + " must be 1 or more");
+        }
+        return survey.chooseNodes(name, kind, replicas, wait)
+                .thenCompose(nodes -> admin().create(name, kind, nodes, wait));
     }
 
     /**

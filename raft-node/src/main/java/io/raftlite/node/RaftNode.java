@@ -93,6 +93,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     private final NodeSecurity security;
     private final Birth birth;
     private final Optional<DataDirectory> directory;
+    private final Optional<NodeDatabase> database;
     private final NodeReport report;
     private final NodeStateMachine machine;
     private final NodeBackups backups;
@@ -135,6 +136,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
         this.birth = birth;
         this.directory = directory;
+        this.database = database;
         this.machine = new NodeStateMachine(
                 config.name(),
                 machine,
@@ -668,6 +670,15 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 engine.sessions(),
                 directory.map(DataDirectory::usage),
                 engine.meters().fsyncTimes());
+    }
+
+    /** Returns the size of the log, the snapshots and the database; reads the disk. */
+    long diskBytes() {
+        return directory
+                        .map(DataDirectory::usage)
+                        .map(disk -> disk.logBytes() + disk.snapshotBytes())
+                        .orElse(0L)
+                + database.map(NodeDatabase::sizeBytes).orElse(0L);
     }
 
     /**

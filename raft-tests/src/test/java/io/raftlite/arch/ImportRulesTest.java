@@ -75,6 +75,7 @@ final class ImportRulesTest {
     private static final String CLIENT_BATCH = "io.raftlite.client.batch";
     private static final String CLIENT_TEXT = "io.raftlite.client.text";
     private static final String COMMON = "io.raftlite.common";
+    private static final String PLACEMENT = "io.raftlite.placement";
     private static final String API_RECORDS = "io.raftlite.protocol";
     private static final String TLS = "io.raftlite.tls";
     private static final String CLIENT_RECIPES = "io.raftlite.client.recipes";
@@ -490,6 +491,7 @@ final class ImportRulesTest {
                     CLIENT_TEXT,
                     COMMON,
                     API_RECORDS,
+                    PLACEMENT,
                     TLS,
                     CLIENT_RECIPES,
                     CLIENT_CLI);
@@ -497,7 +499,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule the_deterministic_packages_have_no_clock_no_thread_and_no_randomness = noClasses()
             .that()
-            .resideInAnyPackage(CORE, REPLICA, SIM, SCENARIO, EXPLORE, CODEC)
+            .resideInAnyPackage(CORE, REPLICA, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
             .and()
             // This class exposes state machines that read the clock; no simulated run depends on it.
             .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")
@@ -585,7 +587,11 @@ final class ImportRulesTest {
         return describe("of ours are in " + names, used -> {
             String name = used.getBaseComponentType().getPackageName();
             boolean ours = name.equals(CORE) || name.startsWith(CORE + ".");
-            return !ours || name.equals(COMMON) || name.equals(API_RECORDS) || names.contains(name);
+            return !ours
+                    || name.equals(COMMON)
+                    || name.equals(API_RECORDS)
+                    || name.equals(PLACEMENT)
+                    || names.contains(name);
         });
     }
 }

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param nodes the ports of the nodes that may have other groups
  * @param catalogIndex the index of the node's copy of the catalog; empty if it has none
  * @param states {@code up}, {@code drained} or {@code unreachable} for each of the nodes, if the request has asked for that
+ * @param details empty unless the request has asked for them, and before release 1.3
  */
 public record GroupsResponse(
         String id,
@@ -20,8 +21,29 @@ public record GroupsResponse(
         List<Group> groups,
         List<String> nodes,
         OptionalLong catalogIndex,
-        @Omitted Optional<Map<String, String>> states) {
+        @Omitted Optional<Map<String, String>> states,
+        Optional<NodeDetails> details) {
     public static final String PATH = "/groups";
+
+    /** The request for a list with details. Release 1.2 ignores the parameter. */
+    public static final String DETAILS = PATH + "?details";
+
+    /**
+     * What decides whether a node can take another group.
+     *
+     * @param freeBytes empty if the node has no disk, or does not know
+     */
+    public record NodeDetails(
+            String zone, boolean drained, List<String> kinds, OptionalLong freeBytes, OptionalLong availableBytes)
+            implements Inline {}
+
+    /**
+     * The size and the voters of a group.
+     *
+     * @param bytes the log, the snapshots and the database of this copy
+     * @param lagging the members that are far behind, or do not respond; only a leader knows them
+     */
+    public record GroupDetails(long bytes, List<String> voters, List<String> lagging) implements Inline {}
 
     /**
      * A group, as this node's member of it sees it.
@@ -36,5 +58,6 @@ public record GroupsResponse(
             Optional<LeaderInfo> leader,
             boolean halted,
             boolean orphan,
-            List<GroupNode> members) {}
+            List<GroupNode> members,
+            Optional<GroupDetails> details) {}
 }

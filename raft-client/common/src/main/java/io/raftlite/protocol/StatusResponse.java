@@ -23,6 +23,7 @@ public record StatusResponse(
         String version,
         String startId,
         String url,
+        @Omitted String zone,
         String clusterId,
         long logId,
         long recoveries,

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code groups}: lists the groups of the cluster, and creates, moves and deletes them. */
+/** {@code groups}: lists the groups of the cluster, and creates, moves, rebalances and deletes them. */
 @Command(
         name = "groups",
         description =
@@ -34,7 +34,7 @@ final class GroupsCommand extends Subcommand {
     /** More requests at a time would wait for connections until they time out. */
     private static final int CONCURRENCY = 8;
 
-    /** The {@code --wait} option, shared by create, move and delete. */
+    /** The {@code --wait} option, shared by the commands that create, move and delete groups. */
     static final class Wait {
         @Option(
                 names = "--wait",
@@ -171,7 +171,7 @@ final class GroupsCommand extends Subcommand {
                 .collect(Collectors.joining(","));
     }
 
-    private static String size(@Nullable Long bytes) {
+    static String size(@Nullable Long bytes) {
         if (bytes == null) {
             return "-";
         }
@@ -189,6 +189,13 @@ final class GroupsCommand extends Subcommand {
                     @Nullable
                     List<String> nodes,
             @Option(
+                            names = "--replicas",
+                            paramLabel = "N",
+                            description =
+                                    "instead of --on: choose N nodes, in different zones and with the fewest groups")
+                    @Nullable
+                    Integer replicas,
+            @Option(
                             names = "--kind",
                             paramLabel = "KIND",
                             defaultValue = "store",
@@ -202,8 +209,13 @@ final class GroupsCommand extends Subcommand {
         if (nodes != null && (nodes.isEmpty() || nodes.stream().anyMatch(String::isBlank))) {
             throw new UsageException("a node in --on is empty", "write it like --on A,B,C");
         }
+        if (replicas != null && (nodes != null || replicas < 1)) {
+            throw new UsageException("--replicas needs a number from 1 on, and no --on", "write it like --replicas 3");
+        }
         CommandContext context = root().openWithoutGroup();
-        List<String> on = nodes == null ? List.of() : nodes;
+        List<String> on = replicas != null
+                ? context.admin().chooseNodes(name, kind, replicas)
+                : nodes == null ? List.of() : nodes;
         boolean isDone = backup == null
                 ? context.admin().createGroup(name, kind, on, wait.duration)
                 : context.admin().createGroup(name, kind, on, backup, wait.duration);
@@ -222,6 +234,29 @@ final class GroupsCommand extends Subcommand {
         requireName(name);
         CommandContext context = root().openWithoutGroup();
         return report(context, name, context.admin().moveGroup(name, from, to, wait.duration), wait, "moved");
+    }
+
+    @Command(
+            name = "rebalance",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Prints the moves that spread the groups over zones and nodes; --yes makes them. Exit code 3 if"
+                            + " groups must wait for a node.")
+    int rebalance(
+            @Option(
+                            names = "--parallel",
+                            paramLabel = "N",
+                            defaultValue = "" + Moves.PARALLEL,
+                            description = "how many groups move at a time [" + Moves.PARALLEL + "]")
+                    int parallel,
+            @Mixin Wait wait)
+            throws InterruptedException {
+        if (parallel < 1 || parallel > CONCURRENCY) {
+            throw new UsageException("--parallel " + parallel + " is not in 1.." + CONCURRENCY, "leave it out");
+        }
+        CommandContext context = root().openWithoutGroup();
+        return new Moves(context, context.admin().planRebalance())
+                .rebalance(root().skipsConfirmation(), parallel, wait.duration);
     }
 
     @Command(

@@ -100,8 +100,17 @@ final class MembersCommand extends Subcommand {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Removes a member; on nodes with several groups, from each of them. Asks first.")
-    int remove(@Parameters(paramLabel = "ID") String id, @Mixin ChangeOptions options)
+            description =
+                    "Removes a member; on nodes with several groups, from each of them, after moving its groups to other nodes. Asks first.")
+    int remove(
+            @Parameters(paramLabel = "ID") String id,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "DURATION",
+                            defaultValue = "10m",
+                            description = "how long the move of each group may take [10m]")
+                    Duration wait,
+            @Mixin ChangeOptions options)
             throws IOException, InterruptedException {
         try {
             return execute("remove", id, options, admin -> admin.remove(id));
@@ -110,7 +119,7 @@ final class MembersCommand extends Subcommand {
             if (!AllGroups.isGroupRequired(refusal) || options.index != 0) {
                 throw refusal;
             }
-            return new NodeRemoval(context(), id).remove(options.force);
+            return new NodeRemoval(context(), id).remove(options.force, wait);
         }
     }
 

@@ -4,22 +4,25 @@ import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Members;
+import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.common.Durations;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Removes or replaces a node in all groups. The catalog comes last, because a node that has left it takes no
+ * Removes or replaces a node in all groups. Created groups move to other nodes first. The catalog comes last, because a node that has left it takes no
  * part in moves. A repetition skips the groups that are done.
  */
 final class NodeRemoval {
@@ -28,19 +31,53 @@ final class NodeRemoval {
         void execute(Group group, ClusterAdmin admin, String oldId) throws InterruptedException;
     }
 
+    /** Moves those of some groups away from the old node that can be moved. */
+    private interface Evacuation {
+        void execute(List<Group> groups) throws InterruptedException;
+    }
+
     private final CommandContext context;
     private final String old;
-    private int changed;
+
+    /** The groups that the old node has left. */
+    private final Set<String> left = new HashSet<>();
+
+    /** The groups that have lost a voter, by what they still tolerate. */
+    private final Map<String, List<String>> shrunk = new TreeMap<>();
 
     NodeRemoval(CommandContext context, String old) {
         this.context = context;
         this.old = old;
     }
 
-    int remove(boolean isForced) throws InterruptedException {
-        for (Group group : context.admin().listGroups().all()) {
-            requireNoMove(group, "");
-            if (group.members().size() == 1
+    int remove(boolean isForced, Duration wait) throws InterruptedException {
+        inEachGroup(groups -> moveAway(groups, isForced, wait), (group, admin, oldId) -> {
+            boolean wasVoter =
+                    admin.members().find(oldId).filter(Members.Member::isVoter).isPresent();
+            Members rest = (isForced ? admin.forced() : admin).remove(oldId);
+            if (wasVoter) {
+                shrunk.computeIfAbsent(tolerance(rest), same -> new ArrayList<>())
+                        .add(group.name());
+            }
+        });
+        // Fail if no group had the node: after a typo, a script must not stop a node that is still a member.
+        return left.isEmpty() ? ExitCode.REFUSED : ExitCode.DONE;
+    }
+
+    /** Moves the old node's votes to other nodes. A group loses a voter only if no node can take it, or by force. */
+    private void moveAway(List<Group> groups, boolean isForced, Duration wait) throws InterruptedException {
+        if (groups.stream().noneMatch(group -> find(group, old).isPresent())) {
+            return;
+        }
+        MovePlan plan = context.admin().planRemoval(old);
+        for (Group group : groups) {
+            Optional<String> target = plan.moves().stream()
+                    .filter(move -> move.group().equals(group.name()))
+                    .map(move -> move.to().name())
+                    .findFirst();
+            requireNoMove(group, target.orElse(""));
+            if (target.isEmpty()
+                    && group.members().size() == 1
                     && find(group, old).filter(group.members()::contains).isPresent()) {
                 throw new Refused(
                         old + " is the only member of the group " + group.name() + "; nothing was done",
@@ -49,9 +86,40 @@ final class NodeRemoval {
                                 + DisplayText.shellQuoted(old) + " NEW-ID NEW-URL");
             }
         }
-        inEachGroup((group, admin, oldId) -> (isForced ? admin.forced() : admin).remove(oldId));
-        // Fail if no group had the node: after a typo, a script must not stop a node that is still a member.
-        return changed == 0 ? ExitCode.REFUSED : ExitCode.DONE;
+        if (!isForced && !plan.skipped().isEmpty()) {
+            throw cannotMove(plan.skipped().get(0));
+        }
+        move(plan, wait);
+    }
+
+    private RaftClientException cannotMove(MovePlan.Skipped group) {
+        String what = "the group " + group.group() + " cannot move away from " + old + ": " + group.reason();
+        return group.code().equals("no-quorum")
+                ? new RaftClientException.Unavailable(what, "no-leader", "see what to do: raft-client doctor")
+                : new Refused(
+                        what,
+                        "unsafe",
+                        "start the nodes that are down, and repeat this command; with --force, such groups lose a voter instead");
+    }
+
+    private static String tolerance(Members members) {
+        List<Members.Member> voters =
+                members.all().stream().filter(Members.Member::isVoter).toList();
+        long running = voters.stream().filter(Members.Member::reachable).count();
+        return DisplayText.count(voters.size(), "voter") + ", and tolerating "
+                + DisplayText.count(Math.max(0, running - (voters.size() / 2 + 1)), "failure");
+    }
+
+    private void move(MovePlan plan, Duration wait) throws InterruptedException {
+        for (MovePlan.Move move : new Moves(context, plan).make(Moves.PARALLEL, wait)) {
+            if (Stream.of(
+                            move.from().id(),
+                            move.from().name(),
+                            move.from().url().toString())
+                    .anyMatch(old::equals)) {
+                left.add(move.group());
+            }
+        }
     }
 
     int replace(String id, URI address, Duration wait, Terminal terminal) throws InterruptedException {
@@ -80,28 +148,9 @@ final class NodeRemoval {
                 .map(catalog -> join(catalog, id, address));
         groups.forEach(
                 group -> requireNoMove(group, replacement.map(Groups.Node::name).orElse(id)));
-        String newId = replacement.map(Groups.Node::id).orElse(id);
-        // A move mostly waits for the nodes, so several run at a time.
-        List<Group> movable = groups.stream()
-                .filter(group -> isCreated(group)
-                        && find(group, old).isPresent()
-                        && find(group, newId).isEmpty())
-                .toList();
-        changed += GroupsCommand.forEach(movable, group -> {
-                    move(group, find(group, old).orElseThrow().id(), newId, wait);
-                    noteLeft(group);
-                    return group;
-                })
-                .size();
-        inEachGroup((group, admin, oldId) -> {
-            if (isCreated(group)
-                    && admin.members()
-                            .find(newId)
-                            .filter(Members.Member::isVoter)
-                            .isEmpty()) {
-                move(group, oldId, newId, wait);
-                return;
-            }
+        Groups.Node target = replacement.orElse(new Groups.Node(id, id, address));
+        String newId = target.id();
+        inEachGroup(remaining -> move(movesTo(target, remaining), wait), (group, admin, oldId) -> {
             try (ProgressLine line = ProgressLine.of(terminal)) {
                 admin.reportingTo(line).replace(oldId, newId, address, wait);
             }
@@ -136,13 +185,26 @@ final class NodeRemoval {
                 .flatMap(catalog -> at(catalog, address));
     }
 
-    private void move(Group group, String oldId, String newId, Duration wait) {
-        if (!context.admin().moveGroup(group.name(), oldId, newId, wait)) {
-            throw new Refused(
-                    newId + " has not caught up in the group " + group.name() + " within " + Durations.format(wait)
-                            + "; the move continues",
-                    "not-caught-up",
-                    "check whether it runs: raft-client doctor");
+    /** Returns a move for each created group in which the old node is a member, and the new one has no vote yet. */
+    private MovePlan movesTo(Groups.Node target, List<Group> groups) {
+        List<MovePlan.Move> moves = groups.stream()
+                .filter(group -> isCreated(group) && find(group, old).isPresent() && !isVoter(group, target.id()))
+                .map(group ->
+                        new MovePlan.Move(group.name(), "", find(group, old).orElseThrow(), target, 0, false))
+                .toList();
+        return new MovePlan(moves, List.of());
+    }
+
+    private boolean isVoter(Group group, String id) {
+        if (find(group, id).isEmpty()) {
+            return false;
+        }
+        try (RaftClient client = context.client().group(group.name())) {
+            return client.admin()
+                    .members()
+                    .find(id)
+                    .filter(Members.Member::isVoter)
+                    .isPresent();
         }
     }
 
@@ -161,10 +223,11 @@ final class NodeRemoval {
                 });
     }
 
-    private void inEachGroup(Step step) throws InterruptedException {
+    private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {
         Set<String> seen = new HashSet<>();
         List<Group> remaining = context.admin().listGroups().all();
         while (!remaining.isEmpty()) {
+            evacuation.execute(remaining);
             // New groups can be created on the old node until it leaves the catalog, so the catalog comes last.
             for (Group group : remaining.size() == 1
                     ? remaining
@@ -184,15 +247,17 @@ final class NodeRemoval {
                             || find(group, old).isPresent())
                     .toList();
         }
+        shrunk.forEach(
+                (tolerance, groups) -> context.note("left with " + tolerance + ": " + String.join(", ", groups)));
         context.note(
-                changed == 0
+                left.isEmpty()
                         ? old + " is no member of any group; nothing was done"
-                        : old + " has left " + DisplayText.count(changed, "group") + "; you can stop it");
+                        : old + " has left " + DisplayText.count(left.size(), "group") + "; you can stop it");
     }
 
     private void execute(Step step, Group group) throws InterruptedException {
         Optional<String> listed = find(group, old).map(Groups.Node::id);
-        if (listed.isEmpty() && !group.kind().isEmpty()) {
+        if (left.contains(group.name()) || (listed.isEmpty() && !group.kind().isEmpty())) {
             return;
         }
         try (RaftClient client = context.client().group(group.name())) {
@@ -201,14 +266,10 @@ final class NodeRemoval {
             Optional<Members.Member> member = listed.flatMap(members::find).or(() -> members.find(old));
             if (member.isPresent()) {
                 step.execute(group, client.admin(), member.get().id());
-                changed++;
-                noteLeft(group);
+                left.add(group.name());
+                context.note("group " + group.name() + ": " + old + " has left");
             }
         }
-    }
-
-    private void noteLeft(Group group) {
-        context.note("group " + group.name() + ": " + old + " has left");
     }
 
     private static boolean isCreated(Group group) {

@@ -4,7 +4,7 @@
  * <ul>
  *   <li>Start: {@code ClientProgram} tries {@code FastPath}, then picocli with {@code RaftClientCommand}.
  *   <li>Subcommands: they extend {@code Subcommand}, and get client and output from {@code CommandContext}.
- *   <li>Several groups: {@code AllGroups}, {@code NodeRemoval}, {@code GroupsRestore}.
+ *   <li>Several groups: {@code AllGroups}, {@code Moves}, {@code NodeRemoval}, {@code GroupsRestore}.
  *   <li>Directories of backups: {@code BackupSet} reads them, {@code RestorePlanner} chooses among their files.
  *   <li>Input and output: {@code Arguments}, {@code TextInput}, {@code StatusView}, {@code MembersView}, {@code Table}.
  *   <li>Commands run under a lock or a watch: {@code ChildProcess}, {@code OrphanGuard}, {@code GracefulExit}.

@@ -9,6 +9,7 @@ import io.raftlite.node.catalog.CatalogCommand.Register;
 import io.raftlite.node.catalog.CatalogCommand.Report;
 import io.raftlite.node.catalog.CatalogCommand.Shrunk;
 import io.raftlite.node.catalog.GroupEntry.Membership;
+import io.raftlite.placement.Planner;
 import io.raftlite.typed.TypedMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
     /** The maximum number of groups in a cluster, and on one node, where data that awaits deletion counts too. */
     public static final int MAX_GROUPS = 10_000;
 
-    public static final int MAX_GROUPS_PER_NODE = 2_000;
+    public static final int MAX_GROUPS_PER_NODE = Planner.MAX_GROUPS_PER_NODE;
 
     /**
      * The whole catalog. It never changes, so any thread may read it.
@@ -52,6 +53,12 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         public String name(String node) {
             Register known = nodes.get(node);
             return known == null ? node : known.name();
+        }
+
+        /** Returns the zone of a node; empty if it has none, or has not registered. */
+        String zone(String node) {
+            Register known = nodes.get(node);
+            return known == null ? "" : known.zone();
         }
 
         /** Returns the names of the nodes whose programs start a group with this name by themselves. */

@@ -13,27 +13,39 @@ public sealed interface CatalogCommand {
     /**
      * A node registers its name, the kinds of state machines that its program has, and the names of its fixed groups.
      *
-     * @param kinds also has {@code fixed:NAME} for each fixed group, and {@code role:standby} for {@link Standbys}, because release 1.2 refuses a record with another component.
-     *     No kind has a colon
+     * @param kinds also has {@code fixed:NAME} for each fixed group, {@code zone:NAME}, and {@code role:standby} for
+     *     {@link Standbys}, because release 1.2 refuses a record with another component. No kind has a colon
      */
     record Register(String node, String name, SortedSet<String> kinds) implements CatalogCommand {
         private static final String FIXED = "fixed:";
+        private static final String ZONE = "zone:";
         private static final String STANDBY = "role:standby";
 
         /** Returns this record with the mark of a standby. */
         public Register asStandby() {
-            SortedSet<String> all = new TreeSet<>(kinds);
-            all.add(STANDBY);
-            return new Register(node, name, all);
+            return with(List.of(STANDBY));
         }
 
         boolean isStandby() {
             return kinds.contains(STANDBY);
         }
 
+        /** Returns this record with a zone, unless that is empty. */
+        public Register inZone(String zone) {
+            return zone.isEmpty() ? this : with(List.of(ZONE + zone));
+        }
+
+        String zone() {
+            return marks(ZONE).stream().findFirst().orElse("");
+        }
+
         Register withFixed(Collection<String> groups) {
+            return with(groups.stream().map(group -> FIXED + group).toList());
+        }
+
+        private Register with(List<String> marks) {
             SortedSet<String> all = new TreeSet<>(kinds);
-            groups.forEach(group -> all.add(FIXED + group));
+            all.addAll(marks);
             return new Register(node, name, all);
         }
 
@@ -43,9 +55,13 @@ public sealed interface CatalogCommand {
 
         /** Returns the groups that the program of this node starts by itself. */
         public List<String> fixedGroups() {
+            return marks(FIXED);
+        }
+
+        private List<String> marks(String prefix) {
             return kinds.stream()
-                    .filter(kind -> kind.startsWith(FIXED))
-                    .map(kind -> kind.substring(FIXED.length()))
+                    .filter(kind -> kind.startsWith(prefix))
+                    .map(kind -> kind.substring(prefix.length()))
                     .toList();
         }
 

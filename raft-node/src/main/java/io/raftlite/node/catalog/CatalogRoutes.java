@@ -1,5 +1,7 @@
 package io.raftlite.node.catalog;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftlite.RaftException;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.ApiRequest;
@@ -33,22 +35,29 @@ public final class CatalogRoutes {
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     private static final String CREATE_FORM =
-            "the body must be a JSON object like {\"on\":[\"A\",\"B\",\"C\"],\"kind\":\"store\"}, or {}";
+            "the body must be a JSON object like {\"on\":[\"A\",\"B\",\"C\"],\"kind\":\"store\"}, {\"replicas\":3}, or {}";
     private static final String MOVE_FORM = "the body must be a JSON object like {\"from\":\"A\",\"to\":\"D\"}";
     private static final JsonBody.Lists NODES =
             new JsonBody.Lists(64, "a group has at most 64 first members", Map.of());
 
+    /** Chooses the nodes of a new group. */
+    public interface NodeChoice {
+        CompletableFuture<List<String>> choose(String name, String kind, int replicas, Duration wait);
+    }
+
     private final GroupAdmin admin;
+    private final NodeChoice choice;
     private final ResponseContext host;
 
-    public CatalogRoutes(GroupAdmin admin, ResponseContext host) {
+    public CatalogRoutes(GroupAdmin admin, NodeChoice choice, ResponseContext host) {
         this.admin = admin;
+        this.choice = choice;
         this.host = host;
     }
 
     public List<Route> routes() {
         return List.of(
-                new Route(Permission.READ, "GET", GROUPS, this::list),
+                new Route(Permission.READ, "GET", GROUPS, request -> completedFuture(ApiResponse.json(list(admin)))),
                 new Route(Permission.READ, "GET", GROUPS + "/{group}", this::read),
                 new Route(Permission.ADMIN, "PUT", GROUPS + "/{group}", this::create, Parameter.INDEX),
                 new Route(Permission.ADMIN, "POST", GROUPS + "/{group}", this::move, Parameter.ID),
@@ -56,7 +65,7 @@ public final class CatalogRoutes {
     }
 
     /** Lists the groups from this node's copy of the catalog, so that it works without a quorum. */
-    private CompletableFuture<ApiResponse> list(ApiRequest request) {
+    public static CatalogResponse list(GroupAdmin admin) {
         Catalog.State state = admin.catalog().state();
         Standbys standbys = admin.standbys(state);
         List<GroupNode> nodes = admin.nodes().entrySet().stream()
@@ -65,7 +74,8 @@ public final class CatalogRoutes {
                         state.name(node.getKey()),
                         node.getValue(),
                         Optional.empty(),
-                        standbys.has(node.getKey())))
+                        standbys.has(node.getKey()),
+                        state.zone(node.getKey())))
                 .toList();
         List<CatalogResponse.Group> groups = state.groups().values().stream()
                 .map(group -> describe(state, group))
@@ -73,8 +83,7 @@ public final class CatalogRoutes {
         List<String> unlisted = admin.catalog().copies().stream()
                 .filter(name -> state.group(name).isEmpty())
                 .toList();
-        return CompletableFuture.completedFuture(ApiResponse.json(
-                new CatalogResponse(state.index(), nodes, groups, leftovers(state, state.leftovers()), unlisted)));
+        return new CatalogResponse(state.index(), nodes, groups, leftovers(state, state.leftovers()), unlisted);
     }
 
     private static GroupNode node(Catalog.State state, String id) {
@@ -96,7 +105,8 @@ public final class CatalogRoutes {
                         state.name(id),
                         url,
                         Optional.of(group.members().voters().contains(id)),
-                        /* standby= */ false)));
+                        /* standby= */ false,
+                        /* zone= */ "")));
         return new CatalogResponse.Group(
                 group.name(),
                 group.id(),
@@ -129,13 +139,30 @@ public final class CatalogRoutes {
 
     private CompletableFuture<ApiResponse> create(ApiRequest request) {
         JsonBody body = JsonBody.parse(
-                request.body(), CREATE_FORM, Map.of("on", JsonBody.Kind.TEXTS, "kind", JsonBody.Kind.TEXT), NODES);
+                request.body(),
+                CREATE_FORM,
+                Map.of("on", JsonBody.Kind.TEXTS, "kind", JsonBody.Kind.TEXT, "replicas", JsonBody.Kind.NUMBER),
+                NODES);
         if (body.has("on") && body.texts("on").isEmpty()) {
             throw new IllegalArgumentException("name a node in \"on\", or leave it out for all nodes");
         }
-        return admin.create(target(request), body.text("kind").orElse(STORE), body.texts("on"), WAIT)
+        GroupTarget target = target(request);
+        String kind = body.text("kind").orElse(STORE);
+        return (body.has("replicas")
+                        ? choice.choose(target.name(), kind, replicas(body), WAIT)
+                                .thenCompose(nodes -> admin.create(target, kind, nodes, WAIT))
+                        : admin.create(target, kind, body.texts("on"), WAIT))
                 .thenApply(isDone -> changed(request, isDone, Optional.empty()))
                 .exceptionally(this::refusal);
+    }
+
+    private static int replicas(JsonBody body) {
+        body.requireOnly("replicas", "kind");
+        long replicas = body.requireNumber("replicas");
+        if (replicas < 1 || replicas > NODES.maxItems()) {
+            throw new IllegalArgumentException("\"replicas\" must be in 1.." + NODES.maxItems());
+        }
+        return (int) replicas;
     }
 
     private CompletableFuture<ApiResponse> move(ApiRequest request) {

@@ -106,6 +106,7 @@ final class NodeConfigReader {
             node.hideCommands(settings.isOn(Setting.HIDE_COMMANDS));
         }
         node.name(name)
+                .zone(settings.get(Setting.ZONE))
                 .listen(settings.get(Setting.BIND), port)
                 .data(settings.isSet(Setting.DATA) ? path(Setting.DATA) : Path.of("data", Platform.fileName(name)))
                 .heartbeat(Durations.parse("--heartbeat", settings.get(Setting.HEARTBEAT)))

@@ -33,6 +33,7 @@ public enum Setting {
     ELECTION_TIMEOUT("election-timeout", "500ms", "the minimum time without a leader before an election"),
     JOIN("join", "", "to add this node to a running cluster: the address of any of its nodes; replaces --peers"),
     STANDBY("standby", "false", "with --join: keep a copy of all data, also of later groups, but never vote"),
+    ZONE("zone", "", "the rack or data center of this node, such as eu-1a; groups are spread over the zones"),
     SNAPSHOT_BYTES("snapshot-bytes", "64MB", "how much log is written between two snapshots"),
     SNAPSHOT_RATE(
             "snapshot-rate", "64MB", "the limit per second for writing snapshots, and for sending them to other nodes"),

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 
 /** Reads JSON whose fields are not known in advance, such as the responses of other nodes, with limited memory. */
 public final class JsonTree {
-    /** Several times what the status of the largest cluster has. */
-    private static final int MAX_VALUES = 100_000;
+    /** Enough for the list of a node with 2,000 groups of seven members, and several times what any status has. */
+    private static final int MAX_VALUES = 150_000;
 
     private static final int MAX_RESPONSE_BYTES = 4 << 20;
 

@@ -10,6 +10,7 @@ public enum Parameter {
     MIN_INDEX("minIndex", Type.NUMBER),
     RAW("raw", Type.BOOLEAN),
     ALL("all", Type.BOOLEAN),
+    DETAILS("details", Type.BOOLEAN),
     KEY("key", Type.TEXT),
     PREFIX("prefix", Type.TEXT),
     AFTER_KEY("after", Type.TEXT),

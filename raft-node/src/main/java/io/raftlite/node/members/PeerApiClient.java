@@ -14,6 +14,7 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
@@ -147,6 +148,11 @@ public final class PeerApiClient implements AutoCloseable {
             throw new IOException("its response is not a catalog");
         }
         return RecordJson.read(CatalogResponse.class, json);
+    }
+
+    /** Asks a node for its groups, with details. */
+    public GroupsResponse groups(String port, Duration timeout) throws IOException {
+        return RecordJson.read(GroupsResponse.class, get(port + GroupsResponse.DETAILS, timeout));
     }
 
     /** Like {@link #status(String)}, but empty if there is no status. */

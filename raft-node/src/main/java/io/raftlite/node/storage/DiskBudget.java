@@ -55,7 +55,8 @@ public final class DiskBudget {
     public record Shortage(Work work, long missingBytes) {}
 
     /** The budget at one moment. */
-    public record Report(long headroomBytes, long reservedBytes, long availableBytes, List<Shortage> shortages) {}
+    public record Report(
+            long freeBytes, long headroomBytes, long reservedBytes, long availableBytes, List<Shortage> shortages) {}
 
     /** The last refusal of one kind of work, with the free space at which that work would have fitted. */
     private record Refusal(long workBytes, long requiredBytes, long nanos) {}
@@ -152,7 +153,8 @@ public final class DiskBudget {
         List<Shortage> shortages = new ArrayList<>();
         refusals.forEach((work, refusal) -> shortages.add(new Shortage(work, refusal.requiredBytes - freeBytes)));
         long availableBytes = Math.max(0, freeBytes - reservedBytes - headroomBytes());
-        return Optional.of(new Report(headroomBytes(), reservedBytes, availableBytes, List.copyOf(shortages)));
+        return Optional.of(
+                new Report(freeBytes, headroomBytes(), reservedBytes, availableBytes, List.copyOf(shortages)));
     }
 
     boolean isKnown() {

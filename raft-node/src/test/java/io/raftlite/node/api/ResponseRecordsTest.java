@@ -56,6 +56,7 @@ class ResponseRecordsTest {
         "get, /api/v1/digest, DigestResponse",
         "get, /api/v1/drain, DrainResponse",
         "get, /groups, GroupsResponse",
+        "get, /api/v1/overview, OverviewResponse",
         "get, /api/v1/groups, CatalogResponse",
         "get, /api/v1/groups/{group}, CatalogResponse$Entry",
         "put, /api/v1/groups/{group}, CatalogResponse$Change",

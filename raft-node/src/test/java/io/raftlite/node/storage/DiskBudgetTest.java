@@ -76,7 +76,8 @@ class DiskBudgetTest {
         written.set(150 * MIB);
         freeBytes -= 150 * MIB;
 
-        assertThat(budget.report()).contains(new DiskBudget.Report(100 * MIB, 50 * MIB, 100 * MIB, List.of()));
+        assertThat(budget.report())
+                .contains(new DiskBudget.Report(freeBytes, 100 * MIB, 50 * MIB, 100 * MIB, List.of()));
     }
 
     @Test
@@ -234,7 +235,7 @@ class DiskBudgetTest {
         assertThatThrownBy(() -> space.requireMore(200 * MIB)).hasMessageContaining("has ended");
         space.claim(200 * MIB);
 
-        assertThat(budget.report()).contains(new DiskBudget.Report(100 * MIB, 0, 300 * MIB, List.of()));
+        assertThat(budget.report()).contains(new DiskBudget.Report(freeBytes, 100 * MIB, 0, 300 * MIB, List.of()));
     }
 
     @Test

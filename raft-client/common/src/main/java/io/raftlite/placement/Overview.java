@@ -1,0 +1,180 @@
+package io.raftlite.placement;
+
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.GroupsResponse.GroupDetails;
+import io.raftlite.protocol.GroupsResponse.NodeDetails;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Group;
+import io.raftlite.protocol.OverviewResponse.Node;
+import io.raftlite.protocol.OverviewResponse.Replica;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Combines the catalog with the lists of the nodes that have responded. Any other node counts as down. */
+public final class Overview {
+    private static final NodeDetails UNKNOWN =
+            new NodeDetails("", false, List.of(), OptionalLong.empty(), OptionalLong.empty());
+
+    /** Orders the copies of a group, so that the last one knows most: it has the highest term, and leads if any does. */
+    private static final Comparator<GroupsResponse.Group> BY_KNOWLEDGE = Comparator.comparingLong(
+                    GroupsResponse.Group::term)
+            .thenComparing(Overview::isLeader)
+            .thenComparing(copy -> !copy.members().isEmpty());
+
+    /** The list of each node that has responded, by its id. */
+    private final Map<String, GroupsResponse> lists = new HashMap<>();
+
+    /** The copies that run, by the name of their group, and then by the id of their node. */
+    private final Map<String, Map<String, GroupsResponse.Group>> copies = new TreeMap<>();
+
+    private final Map<String, Node> nodes = new TreeMap<>();
+
+    private Overview(Collection<GroupsResponse> responses) {
+        for (GroupsResponse list : responses) {
+            lists.put(list.id(), list);
+            for (GroupsResponse.Group copy : list.groups()) {
+                if (!copy.orphan()) {
+                    copies.computeIfAbsent(copy.name(), name -> new TreeMap<>()).put(list.id(), copy);
+                }
+            }
+        }
+    }
+
+    /** Returns the nodes by id, and the groups by name; a cluster with only fixed groups has no catalog. */
+    public static OverviewResponse of(Optional<CatalogResponse> catalog, Collection<GroupsResponse> lists) {
+        return new Overview(lists).combine(catalog);
+    }
+
+    private OverviewResponse combine(Optional<CatalogResponse> catalog) {
+        Map<String, Group> groups = new TreeMap<>();
+        catalog.ifPresent(known -> {
+            known.nodes().forEach(node -> nodes.put(node.id(), node(node, !node.standby())));
+            known.groups().forEach(group -> groups.put(group.name(), created(group)));
+            // The copies of a deleted group may still run.
+            known.leftovers().forEach(leftover -> copies.remove(leftover.group()));
+        });
+        copies.keySet().forEach(name -> groups.computeIfAbsent(name, this::fixed));
+        return new OverviewResponse(List.copyOf(nodes.values()), List.copyOf(groups.values()));
+    }
+
+    private Node node(GroupNode node, boolean isHost) {
+        Optional<GroupsResponse> list = Optional.ofNullable(lists.get(node.id()));
+        Optional<NodeDetails> reported = list.flatMap(GroupsResponse::details);
+        NodeDetails details = reported.orElse(UNKNOWN);
+        return new Node(
+                node.id(),
+                // The name of a member ends with its group.
+                list.map(GroupsResponse::name).orElseGet(() -> node.name().replaceFirst("(?<!/)/[a-z0-9_-]+$", "")),
+                node.url(),
+                reported.isPresent() ? details.zone() : node.zone(),
+                /* up= */ list.isPresent(),
+                details.drained(),
+                node.standby(),
+                isHost,
+                details.kinds(),
+                details.freeBytes(),
+                details.availableBytes());
+    }
+
+    /** Takes the members from the catalog, because that decides which moves are possible. */
+    private Group created(CatalogResponse.Group group) {
+        List<Replica> replicas = replicas(
+                group.name(),
+                group.members(),
+                group.members().stream()
+                        .filter(member -> member.voter().orElse(true))
+                        .map(GroupNode::id)
+                        .collect(Collectors.toSet()));
+        return new Group(
+                group.name(),
+                group.id(),
+                group.kind(),
+                bytes(group.name()),
+                tolerates(replicas),
+                replicas,
+                group.move()
+                        .map(move -> new OverviewResponse.Move(
+                                move.from().id(), move.to().id())));
+    }
+
+    /** Describes a group that the catalog does not list: a fixed group, or the catalog itself. */
+    private Group fixed(String name) {
+        GroupsResponse.Group newest = newest(name).orElseThrow();
+        // Release 1.2 lists no voters, but each of its members says whether it is a learner.
+        List<String> voters = newest.details().map(GroupDetails::voters).orElseGet(() -> newest.members().stream()
+                .map(GroupNode::id)
+                .filter(id -> copy(name, id)
+                        .filter(copy -> copy.role().equals(Replica.LEARNER))
+                        .isEmpty())
+                .toList());
+        List<Replica> replicas = replicas(name, newest.members(), Set.copyOf(voters));
+        String kind = name.equals(OverviewResponse.CATALOG) ? name : "";
+        return new Group(name, "", kind, bytes(name), tolerates(replicas), replicas, Optional.empty());
+    }
+
+    private List<Replica> replicas(String group, List<GroupNode> members, Set<String> voters) {
+        members.forEach(member -> nodes.computeIfAbsent(member.id(), id -> node(member, /* isHost= */ false)));
+        Optional<GroupsResponse.Group> leader = newest(group).filter(Overview::isLeader);
+        return members.stream()
+                .map(GroupNode::id)
+                .map(id -> new Replica(id, voters.contains(id), state(group, id, voters.contains(id), leader)))
+                .toList();
+    }
+
+    private String state(String group, String node, boolean isVoter, Optional<GroupsResponse.Group> leader) {
+        Optional<GroupsResponse.Group> copy = copy(group, node);
+        if (copy.isEmpty()) {
+            return lists.containsKey(node) ? Replica.STARTING : Replica.DOWN;
+        }
+        if (copy.get().halted()) {
+            return Replica.HALTED;
+        }
+        if (copy.equals(leader)) {
+            return Replica.LEADER;
+        }
+        if (leader.flatMap(GroupsResponse.Group::details)
+                .filter(details -> details.lagging().contains(node))
+                .isPresent()) {
+            return Replica.LAGGING;
+        }
+        return isVoter ? Replica.FOLLOWER : Replica.LEARNER;
+    }
+
+    private static long tolerates(List<Replica> replicas) {
+        List<Replica> voters = replicas.stream().filter(Replica::voter).toList();
+        long running = voters.stream()
+                .filter(voter -> !voter.hasFailed() && !voter.state().equals(Replica.STARTING))
+                .count();
+        return running - (voters.size() / 2 + 1);
+    }
+
+    private long bytes(String group) {
+        return copies.getOrDefault(group, Map.of()).values().stream()
+                .flatMap(copy -> copy.details().stream())
+                .mapToLong(GroupDetails::bytes)
+                .max()
+                .orElse(0);
+    }
+
+    private Optional<GroupsResponse.Group> copy(String group, String node) {
+        return Optional.ofNullable(copies.getOrDefault(group, Map.of()).get(node));
+    }
+
+    private Optional<GroupsResponse.Group> newest(String group) {
+        return copies.getOrDefault(group, Map.of()).values().stream().max(BY_KNOWLEDGE);
+    }
+
+    private static boolean isLeader(GroupsResponse.Group copy) {
+        return !copy.halted() && copy.role().equals(Replica.LEADER);
+    }
+}

@@ -1,0 +1,100 @@
+package io.raftlite.protocol;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** All nodes and all groups of a cluster, combined from what the nodes that respond say about themselves. */
+public record OverviewResponse(List<Node> nodes, List<Group> groups) {
+    public static final String PATH = "/api/v1/overview";
+
+    /** The name and the kind of the catalog's own group. */
+    public static final String CATALOG = "_catalog";
+
+    /**
+     * A node.
+     *
+     * @param zone empty if it has none
+     * @param up whether it has responded
+     * @param host whether it may get a vote in a run-time group: it is a member of the catalog, and no standby
+     * @param kinds the kinds of state machines that it can run; empty if that is unknown
+     * @param availableBytes the part of {@code freeBytes} that is left for new work
+     */
+    public record Node(
+            String id,
+            String name,
+            String url,
+            String zone,
+            boolean up,
+            boolean drained,
+            boolean standby,
+            boolean host,
+            List<String> kinds,
+            OptionalLong freeBytes,
+            OptionalLong availableBytes) {}
+
+    /**
+     * A group.
+     *
+     * @param id empty unless it was created at run time
+     * @param kind empty for a fixed group
+     * @param bytes the size of its largest copy; 0 if that is unknown
+     * @param tolerates how many more voters may fail; negative if it has no quorum
+     */
+    public record Group(
+            String name,
+            String id,
+            String kind,
+            long bytes,
+            long tolerates,
+            List<Replica> replicas,
+            Optional<Move> move) {
+        /** Returns whether it was created at run time. Only such a group can be moved. */
+        public boolean isCreated() {
+            return !id.isEmpty();
+        }
+
+        /** Returns the ids of the nodes that vote in it. */
+        public List<String> voters() {
+            return replicas.stream().filter(Replica::voter).map(Replica::node).toList();
+        }
+    }
+
+    /**
+     * The member of a group at one node.
+     *
+     * @param state one of the constants of this record
+     */
+    public record Replica(String node, boolean voter, String state) {
+        public static final String LEADER = "leader";
+        public static final String FOLLOWER = "follower";
+        public static final String LEARNER = "learner";
+
+        /** It runs, but is far behind its leader, or does not respond to it. */
+        public static final String LAGGING = "lagging";
+
+        /** Its node runs, but has not opened the group. */
+        public static final String STARTING = "starting";
+
+        public static final String HALTED = "halted";
+        public static final String DOWN = "down";
+
+        /** Returns whether it stays away until somebody repairs it. */
+        public boolean hasFailed() {
+            return state.equals(DOWN) || state.equals(HALTED);
+        }
+    }
+
+    /** A move that is in progress, with the ids of the nodes. */
+    public record Move(String from, String to) {}
+
+    /** Returns the node with this id, or else with this name or address. */
+    public Optional<Node> node(String wanted) {
+        return nodes.stream()
+                .filter(node -> node.id().equals(wanted))
+                .findFirst()
+                .or(() -> nodes.stream()
+                        .filter(node -> node.name().equals(wanted) || node.url().equals(wanted))
+                        .findFirst());
+    }
+}

@@ -1,0 +1,79 @@
+package io.raftlite.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.gson.JsonParser;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Group;
+import io.raftlite.protocol.OverviewResponse.Node;
+import io.raftlite.protocol.OverviewResponse.Replica;
+import io.raftlite.protocol.RecordJson;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class OverviewTest {
+    private static final Optional<CatalogResponse> CATALOG = Optional.of(read(CatalogResponse.class, """
+            {nodes: [{id: A, name: A}, {id: B, name: B}, {id: C, name: C, zone: far}],
+             groups: [{name: orders, id: x, kind: store,
+                       members: [{id: A, voter: true}, {id: B, voter: true}, {id: C, voter: true}]}],
+             leftovers: [{group: deleted, node: {id: A}}]}"""));
+
+    private static <T extends Record> T read(Class<T> type, String json) {
+        return RecordJson.read(type, JsonParser.parseString(json).getAsJsonObject());
+    }
+
+    private static OverviewResponse overview(String... lists) {
+        return Overview.of(
+                CATALOG,
+                List.of(lists).stream()
+                        .map(list -> read(GroupsResponse.class, list))
+                        .toList());
+    }
+
+    @Test
+    void a_node_that_is_down_keeps_its_zone_from_the_catalog() {
+        OverviewResponse cluster = overview("{id: A, zone: near}", "{id: B}");
+
+        assertThat(cluster.nodes())
+                .extracting(Node::id, Node::zone, Node::up)
+                .containsExactly(tuple("A", "near", true), tuple("B", "", true), tuple("C", "far", false));
+    }
+
+    @Test
+    void the_leader_of_the_highest_term_says_who_lags() {
+        Group orders = overview(
+                        "{id: A, groups: [{name: orders, role: leader, term: 2, bytes: 7, lagging: [B]}]}",
+                        "{id: B, groups: [{name: orders, role: leader, term: 3, bytes: 5, lagging: [A]}]}")
+                .groups()
+                .get(0);
+
+        assertThat(orders.replicas()).extracting(Replica::state).containsExactly("lagging", "leader", "down");
+        assertThat(orders.tolerates()).isZero();
+        assertThat(orders.bytes()).isEqualTo(7);
+    }
+
+    @Test
+    void a_group_has_no_quorum_while_its_voters_are_halted_or_starting() {
+        Group orders = overview("{id: A, groups: [{name: orders, role: leader, halted: true}]}", "{id: B}")
+                .groups()
+                .get(0);
+
+        assertThat(orders.replicas()).extracting(Replica::state).containsExactly("halted", "starting", "down");
+        assertThat(orders.tolerates()).isNegative();
+    }
+
+    @Test
+    void a_fixed_group_of_release_1_2_is_listed_but_a_deleted_group_is_not() {
+        OverviewResponse cluster = overview(
+                "{id: A, groups: [{name: deleted}, {name: fixed, role: leader, members: [{id: A}, {id: B}]}]}",
+                "{id: B, groups: [{name: fixed, role: learner}]}");
+
+        assertThat(cluster.groups())
+                .extracting(Group::name, Group::voters)
+                .containsExactly(tuple("fixed", List.of("A")), tuple("orders", List.of("A", "B", "C")));
+    }
+}

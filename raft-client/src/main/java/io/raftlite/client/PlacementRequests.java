@@ -1,0 +1,80 @@
+package io.raftlite.client;
+
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.text.Advice;
+import io.raftlite.placement.Plan;
+import io.raftlite.placement.Planner;
+import io.raftlite.protocol.OverviewResponse;
+import java.net.URI;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Asks the {@link Planner} about one overview of the cluster, for {@link ClusterAdmin}. */
+record PlacementRequests(OverviewResponse overview) {
+    static PlacementRequests of(ClientContext cluster) {
+        return new PlacementRequests(new GroupRequests(cluster).overview());
+    }
+
+    List<String> chooseNodes(String name, String kind, int replicas) {
+        requireCatalog();
+        try {
+            return Planner.nodesOfNewGroup(overview, name, kind, replicas);
+        } catch (IllegalArgumentException impossible) {
+            throw new Refused(
+                    String.valueOf(impossible.getMessage()),
+                    "invalid-change",
+                    Advice.of("see which nodes are up: ", Advice.EXAMINE));
+        }
+    }
+
+    MovePlan rebalance() {
+        requireCatalog();
+        return describe(Planner.rebalance(overview));
+    }
+
+    MovePlan remove(String node) {
+        return describe(Planner.remove(
+                overview, overview.node(node).map(OverviewResponse.Node::id).orElse(node)));
+    }
+
+    private void requireCatalog() {
+        if (overview.groups().stream().noneMatch(group -> group.kind().equals(Groups.CATALOG))) {
+            throw GroupChanges.unsupported();
+        }
+    }
+
+    private MovePlan describe(Plan plan) {
+        return new MovePlan(
+                plan.moves().stream()
+                        .map(move -> new MovePlan.Move(
+                                move.group().name(),
+                                move.group().id(),
+                                node(move.from()),
+                                node(move.to()),
+                                move.group().bytes(),
+                                move.isInProgress()))
+                        .toList(),
+                plan.skipped().stream().map(this::describe).toList());
+    }
+
+    /** A node that has left the cluster may still be named in a move. */
+    private Groups.Node node(String id) {
+        return overview.node(id)
+                .map(node -> new Groups.Node(id, node.name(), URI.create(node.url())))
+                .orElseGet(() -> new Groups.Node(id, id, URI.create("")));
+    }
+
+    private MovePlan.Skipped describe(Plan.Skipped skipped) {
+        String nodes = skipped.awaited().stream().map(id -> node(id).name()).collect(Collectors.joining(", "));
+        String reason =
+                switch (skipped.reason()) {
+                    case NO_QUORUM -> "it has no quorum without " + nodes;
+                    case VOTER_DOWN -> "it is down or halted at " + nodes;
+                    case MOVE_STUCK -> "it is moving to " + nodes + ", which is down or has left the cluster";
+                    case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
+                };
+        String code = skipped.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return new MovePlan.Skipped(skipped.group().name(), code, reason);
+    }
+}

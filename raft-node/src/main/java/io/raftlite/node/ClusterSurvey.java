@@ -1,0 +1,96 @@
+package io.raftlite.node;
+
+import io.raftlite.RaftException.Rejected;
+import io.raftlite.node.catalog.CatalogRoutes;
+import io.raftlite.node.catalog.GroupAdmin;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.placement.Overview;
+import io.raftlite.placement.Planner;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.OverviewResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks all nodes for their groups: for the page of the cluster, and to choose the nodes of a new group. Thread-safe. */
+final class ClusterSurvey {
+    private static final Logger logger = LoggerFactory.getLogger(ClusterSurvey.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final NodeHost host;
+    private final GroupLocator locator;
+    private final Optional<GroupAdmin> admin;
+
+    /** Callers share the survey that is in flight, so many open pages cost no more memory than one. */
+    private Optional<CompletableFuture<List<GroupsResponse>>> inFlight = Optional.empty();
+
+    ClusterSurvey(NodeHost host, GroupLocator locator, Optional<GroupAdmin> admin) {
+        this.host = host;
+        this.locator = locator;
+        this.admin = admin;
+    }
+
+    /** Returns the cluster as this node sees it. It needs no quorum, because it uses this node's copy of the catalog. */
+    CompletableFuture<OverviewResponse> overview() {
+        return lists().thenApplyAsync(lists -> Overview.of(admin.map(CatalogRoutes::list), lists), host.background());
+    }
+
+    /** Returns the ids of the nodes for a new group, or those of the group that has the name. */
+    CompletableFuture<List<String>> chooseNodes(String name, String kind, int replicas, Duration wait) {
+        // Without the read, a repeated request might miss the group that its first attempt has created.
+        return admin.orElseThrow(() -> new IllegalStateException(MultiGroupRoutes.NO_KINDS))
+                .read(name, wait)
+                .thenCompose(current -> overview())
+                .thenApply(cluster -> {
+                    try {
+                        return Planner.nodesOfNewGroup(cluster, name, kind, replicas);
+                    } catch (IllegalArgumentException impossible) {
+                        throw new Rejected(Rejected.Reason.INVALID_CHANGE, String.valueOf(impossible.getMessage()));
+                    }
+                });
+    }
+
+    private synchronized CompletableFuture<List<GroupsResponse>> lists() {
+        if (inFlight.isPresent()) {
+            return inFlight.get();
+        }
+        String self = Addresses.port(host.config().advertise().toString());
+        List<CompletableFuture<Optional<GroupsResponse>>> lists = new ArrayList<>();
+        for (String port : locator.allNodes()) {
+            if (!port.equals(self)) {
+                lists.add(inBackground(() -> ask(port)));
+            }
+        }
+        lists.add(inBackground(() -> Optional.of(locator.listWithDetails())));
+        CompletableFuture<List<GroupsResponse>> all = CompletableFuture.allOf(
+                        lists.toArray(CompletableFuture<?>[]::new))
+                .whenCompleteAsync((done, failure) -> ended(), host.background())
+                .thenApply(done ->
+                        lists.stream().flatMap(list -> list.join().stream()).toList());
+        inFlight = Optional.of(all);
+        return all;
+    }
+
+    private synchronized void ended() {
+        inFlight = Optional.empty();
+    }
+
+    private <T> CompletableFuture<T> inBackground(Supplier<T> work) {
+        return CompletableFuture.supplyAsync(work, host.background());
+    }
+
+    private Optional<GroupsResponse> ask(String port) {
+        try {
+            return Optional.of(host.security().peers().groups(port, TIMEOUT));
+        } catch (IOException silent) {
+            logger.debug("{} [GROUP] {} does not list its groups", host.config().name(), port, silent);
+            return Optional.empty();
+        }
+    }
+}
