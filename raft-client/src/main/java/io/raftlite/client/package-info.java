@@ -13,6 +13,9 @@
  *   {@link RequestQueue}       sends all other requests; both are a {@link BoundedSendQueue}
  *   {@link LeaderRequest}      tries one node after the other until one responds
  *   {@link BackupClient}       sends and receives backups
+ * Groups
+ *   {@link GroupRequests}      lists them; {@link GroupChanges} creates, moves and deletes one
+ *   {@link PlacementRequests}  plans where they go; {@link GroupMover} makes the moves
  * Leases and watches
  *   {@link LeaseRenewer}       renews leases
  *   {@link WatchStream}        one stream of changes, for all watches of the same keys

@@ -88,7 +88,27 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void stores_are_created_moved_and_deleted_by_the_commands_and_over_http() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/groups.md").onPorts(ports).section("Groups at run time");
+        follow(Readme.read("raft-node/docs/groups.md").onPorts(ports).section("Groups at run time"));
+
+        List<String> remove = List.of("members", "remove", "C", "--yes");
+        run(remove, Optional.empty());
+        RunningProcess again = client(remove);
+        assertThat(again.awaitExit(Duration.ofSeconds(60))).isEqualTo(5);
+        assertThat(again.text()).isEqualTo("C is no member of any group; nothing was done");
+    }
+
+    @Test
+    @Tag("long")
+    void a_cluster_with_zones_grows_and_shrinks_and_then_says_what_its_groups_tolerate() throws Exception {
+        follow(Readme.read("raft-node/docs/placement.md").onPorts(ports));
+
+        RunningProcess removal = client(List.of("members", "remove", "C", "--yes"));
+
+        assertThat(removal.awaitExit(RunningProcess.LIMIT)).as(removal.text()).isZero();
+        assertThat(removal.text()).contains("left with 2 voters, and tolerating 0 failures: carts, orders, _catalog");
+    }
+
+    private void follow(Readme guide) throws Exception {
         for (Readme.Line line : guide.shellLines()) {
             List<String> arguments = line.words().subList(1, line.words().size());
             if (line.starts("raft-node")) {
@@ -98,7 +118,7 @@ class GroupsGuideTest {
                         "-jar",
                         RealCluster.nodeJar().toString()));
                 command.addAll(arguments);
-                nodes.put(arguments.get(2), RunningProcess.start(directory, command));
+                nodes.put(arguments.get(arguments.indexOf("--id") + 1), RunningProcess.start(directory, command));
             } else if (line.starts("curl")) {
                 await().atMost(RunningProcess.LIMIT).until(() -> curl(arguments).contains("\"done\":true"));
             } else {
@@ -106,12 +126,6 @@ class GroupsGuideTest {
                 run(arguments, line.prints());
             }
         }
-
-        List<String> remove = List.of("members", "remove", "C", "--yes");
-        run(remove, Optional.empty());
-        RunningProcess again = client(remove);
-        assertThat(again.awaitExit(Duration.ofSeconds(60))).isEqualTo(5);
-        assertThat(again.text()).isEqualTo("C is no member of any group; nothing was done");
     }
 
     private void awaitNodes() {

@@ -97,6 +97,7 @@ class FindingGroupsTest {
                             "/readyz",
                             "/openapi.json",
                             "/api/v1/drain",
+                            "/api/v1/overview",
                             "/api/v1/recover",
                             "/api/v1/recovery",
                             "/groups",

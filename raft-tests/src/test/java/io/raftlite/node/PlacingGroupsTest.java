@@ -1,0 +1,144 @@
+package io.raftlite.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.raftlite.RaftException;
+import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.Groups;
+import io.raftlite.client.MovePlan;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.endtoend.FreePorts;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The nodes A and B are in one zone, and C is in another. */
+class PlacingGroupsTest {
+    private static final Duration WAIT = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, URI> members = new TreeMap<>();
+    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private RaftClient client;
+    private ClusterAdmin admin;
+
+    @BeforeEach
+    void start() throws NodeException {
+        List<Integer> ports = FreePorts.find(3);
+        List.of("A", "B", "C")
+                .forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
+        for (String id : members.keySet()) {
+            NodeConfig config = NodeConfig.builder("shop", id, members)
+                    .zone(id.equals("C") ? "far" : "near")
+                    .data(directory.resolve(id))
+                    .build();
+            nodes.put(id, RaftGroups.builder(config).stores().start());
+        }
+        client = RaftClient.builder()
+                .endpoints(List.of(members.get("A")))
+                .timeout(WAIT)
+                .build();
+        admin = client.admin();
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        nodes.values().parallelStream().forEach(RaftGroups::close);
+    }
+
+    private List<String> nodesOf(String name) {
+        return admin.listGroups().all().stream()
+                .filter(group -> group.name().equals(name))
+                .flatMap(group -> group.members().stream())
+                .map(Groups.Node::id)
+                .toList();
+    }
+
+    private HttpResponse<String> put(String group, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(members.get("B").resolve("/api/v1/groups/" + group))
+                .PUT(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void programs_clients_and_http_create_groups_in_both_zones_on_the_nodes_with_the_fewest() throws Exception {
+        assertThat(nodes.get("A").create("first", "store", 2, WAIT).join()).isTrue();
+        assertThat(admin.createGroup("second", "store", 2, WAIT)).isTrue();
+        assertThat(put("third", "{\"replicas\":2}").statusCode()).isEqualTo(200);
+        assertThat(admin.createGroup("third", "store", 2, WAIT)).isTrue();
+
+        assertThat(nodesOf("first")).containsExactly("A", "C");
+        assertThat(nodesOf("second")).containsExactly("B", "C");
+        assertThat(nodesOf("third")).containsExactly("A", "C");
+        assertThatThrownBy(() -> nodes.get("A").create("wide", "store", 4, WAIT).join())
+                .hasCauseInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("only 3 of 3");
+        assertThatThrownBy(() -> admin.createGroup("other", "ledger", 1, WAIT))
+                .isInstanceOfSatisfying(
+                        Refused.class, refusal -> assertThat(refusal.code()).isEqualTo("invalid-change"));
+        assertThat(List.of(put("x", "{\"replicas\":0}"), put("x", "{\"replicas\":1,\"on\":[\"A\"]}")))
+                .extracting(HttpResponse::statusCode)
+                .containsOnly(400);
+    }
+
+    @Test
+    void a_plan_does_not_move_a_later_group_with_the_same_name() throws Exception {
+        for (String name : List.of("kept", "replaced")) {
+            assertThat(nodes.get("A")
+                            .create(name, "store", Set.of("A", "B"), WAIT)
+                            .join())
+                    .isTrue();
+        }
+        MovePlan plan = admin.planRebalance();
+        assertThat(admin.deleteGroup("replaced", WAIT)).isTrue();
+        assertThat(admin.createGroup("replaced", "store", List.of("A", "B"), WAIT))
+                .isTrue();
+        List<String> moved = new ArrayList<>();
+
+        admin.moveGroups(plan, 2, WAIT, move -> moved.add(move.group()));
+
+        assertThat(plan.moves())
+                .extracting(MovePlan.Move::group, move -> move.to().id())
+                .containsExactly(tuple("kept", "C"), tuple("replaced", "C"));
+        assertThat(moved).containsExactly("kept");
+        assertThat(nodesOf("kept")).hasSize(2).contains("C");
+        assertThat(nodesOf("replaced")).containsExactly("A", "B");
+    }
+
+    @Test
+    void a_move_to_a_node_that_has_stopped_times_out_and_the_next_plan_skips_its_group() {
+        assertThat(nodes.get("A")
+                        .create("orders", "store", Set.of("A", "B"), WAIT)
+                        .join())
+                .isTrue();
+        MovePlan plan = admin.planRebalance();
+        nodes.get("C").close();
+
+        assertThatThrownBy(() -> admin.moveGroups(plan, 1, Duration.ZERO, move -> {}))
+                .isInstanceOfSatisfying(
+                        Refused.class, refusal -> assertThat(refusal.code()).isEqualTo("not-caught-up"));
+
+        assertThat(admin.planRebalance().skipped())
+                .extracting(MovePlan.Skipped::group, MovePlan.Skipped::code)
+                .containsExactly(tuple("orders", "move-stuck"));
+    }
+}
