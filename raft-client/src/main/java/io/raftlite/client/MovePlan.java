@@ -23,7 +23,7 @@ public record MovePlan(List<Move> moves, List<Skipped> skipped) {
     /**
      * A group that cannot move now.
      *
-     * @param code {@code no-quorum}; {@code voter-down}; {@code move-stuck} if the target of its move is down or has left; or
+     * @param code {@code no-quorum}; {@code voter-down}; {@code move-stuck} if the target of its move has failed or left; or
      *     {@code target-down} if only nodes that are down could take it
      * @param reason the same for people, with the names of those nodes
      */

@@ -71,7 +71,8 @@ record PlacementRequests(OverviewResponse overview) {
                 switch (skipped.reason()) {
                     case NO_QUORUM -> "it has no quorum without " + nodes;
                     case VOTER_DOWN -> "it is down or halted at " + nodes;
-                    case MOVE_STUCK -> "it is moving to " + nodes + ", which is down or has left the cluster";
+                    case MOVE_STUCK ->
+                        "it is moving to " + nodes + ", which is down, has halted, or has left the cluster";
                     case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
                 };
         String code = skipped.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -8,11 +8,16 @@ import io.raftlite.placement.Overview;
 import io.raftlite.placement.Planner;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Group;
+import io.raftlite.protocol.OverviewResponse.Replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,6 +28,12 @@ final class ClusterSurvey {
     private static final Logger logger = LoggerFactory.getLogger(ClusterSurvey.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** How long a choice counts, if its group does not appear in the catalog. */
+    private static final Duration CHOICE_TTL = Duration.ofSeconds(10);
+
+    private record Choice(Group group, long nanos) {}
+
+    private final Map<String, Choice> choices = new HashMap<>();
     private final NodeHost host;
     private final GroupLocator locator;
     private final Optional<GroupAdmin> admin;
@@ -47,13 +58,36 @@ final class ClusterSurvey {
         return admin.orElseThrow(() -> new IllegalStateException(MultiGroupRoutes.NO_KINDS))
                 .read(name, wait)
                 .thenCompose(current -> overview())
-                .thenApply(cluster -> {
-                    try {
-                        return Planner.nodesOfNewGroup(cluster, name, kind, replicas);
-                    } catch (IllegalArgumentException impossible) {
-                        throw new Rejected(Rejected.Reason.INVALID_CHANGE, String.valueOf(impossible.getMessage()));
-                    }
-                });
+                .thenApply(cluster -> choose(cluster, name, kind, replicas));
+    }
+
+    /** Counts the earlier choices that the catalog lacks. Otherwise concurrent creates would all take the emptiest nodes. */
+    private synchronized List<String> choose(OverviewResponse cluster, String name, String kind, int replicas) {
+        long now = System.nanoTime();
+        Map<String, Group> groups = new TreeMap<>();
+        cluster.groups().forEach(group -> groups.put(group.name(), group));
+        choices.values().removeIf(choice -> now - choice.nanos > CHOICE_TTL.toNanos());
+        Choice earlier = choices.get(name);
+        if (earlier != null
+                && !groups.containsKey(name)
+                && earlier.group.kind().equals(kind)
+                && earlier.group.voters().size() == replicas) {
+            // A retry must not conflict with its first attempt.
+            return earlier.group.voters();
+        }
+        choices.remove(name);
+        choices.forEach((group, choice) -> groups.putIfAbsent(group, choice.group));
+        try {
+            List<String> nodes = Planner.nodesOfNewGroup(
+                    new OverviewResponse(cluster.nodes(), List.copyOf(groups.values())), name, kind, replicas);
+            List<Replica> voters = nodes.stream()
+                    .map(node -> new Replica(node, true, Replica.STARTING))
+                    .toList();
+            choices.put(name, new Choice(new Group(name, "", kind, 0, 0, voters, Optional.empty()), now));
+            return nodes;
+        } catch (IllegalArgumentException impossible) {
+            throw new Rejected(Rejected.Reason.INVALID_CHANGE, String.valueOf(impossible.getMessage()));
+        }
     }
 
     private synchronized CompletableFuture<List<GroupsResponse>> lists() {

@@ -97,6 +97,7 @@ final class GroupLocator {
                 Optional.of(new NodeDetails(
                         host.config().tuning().zone(),
                         host.drain().isDrained(),
+                        host.config().tuning().isStandby(),
                         catalog.map(ManagedGroups::kinds).orElse(List.of()),
                         disk.stream().mapToLong(DiskBudget.Report::freeBytes).findAny(),
                         disk.stream()

@@ -101,6 +101,23 @@ class PlacingGroupsTest {
     }
 
     @Test
+    void concurrent_creates_at_one_node_spread_their_groups() {
+        assertThat(nodes.get("A")
+                        .create("first", "store", Set.of("A", "B", "C"), WAIT)
+                        .join())
+                .isTrue();
+        List<String> names = List.of("a", "b", "c", "d", "e", "f");
+
+        names.stream()
+                .map(name -> nodes.get("A").create(name, "store", 1, WAIT))
+                .toList()
+                .forEach(created -> assertThat(created.join()).isTrue());
+
+        assertThat(names.stream().flatMap(name -> nodesOf(name).stream()))
+                .containsExactlyInAnyOrder("A", "A", "B", "B", "C", "C");
+    }
+
+    @Test
     void a_plan_does_not_move_a_later_group_with_the_same_name() throws Exception {
         for (String name : List.of("kept", "replaced")) {
             assertThat(nodes.get("A")

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 /** Combines the catalog with the lists of the nodes that have responded. Any other node counts as down. */
 public final class Overview {
     private static final NodeDetails UNKNOWN =
-            new NodeDetails("", false, List.of(), OptionalLong.empty(), OptionalLong.empty());
+            new NodeDetails("", false, false, List.of(), OptionalLong.empty(), OptionalLong.empty());
 
     /** Orders the copies of a group, so that the last one knows most: it has the highest term, and leads if any does. */
     private static final Comparator<GroupsResponse.Group> BY_KNOWLEDGE = Comparator.comparingLong(
@@ -58,13 +58,25 @@ public final class Overview {
     private OverviewResponse combine(Optional<CatalogResponse> catalog) {
         Map<String, Group> groups = new TreeMap<>();
         catalog.ifPresent(known -> {
-            known.nodes().forEach(node -> nodes.put(node.id(), node(node, !node.standby())));
+            known.nodes()
+                    .forEach(node -> nodes.put(node.id(), node(node, !node.standby() && !joinsAsStandby(node.id()))));
             known.groups().forEach(group -> groups.put(group.name(), created(group)));
             // The copies of a deleted group may still run.
             known.leftovers().forEach(leftover -> copies.remove(leftover.group()));
         });
         copies.keySet().forEach(name -> groups.computeIfAbsent(name, this::fixed));
         return new OverviewResponse(List.copyOf(nodes.values()), List.copyOf(groups.values()));
+    }
+
+    /** The setting alone does not count: a promotion or a recovery ends the role. */
+    private boolean joinsAsStandby(String node) {
+        return Optional.ofNullable(lists.get(node))
+                        .flatMap(GroupsResponse::details)
+                        .filter(NodeDetails::standby)
+                        .isPresent()
+                && copy(OverviewResponse.CATALOG, node)
+                        .map(copy -> copy.role().equals(Replica.LEARNER))
+                        .orElse(true);
     }
 
     private Node node(GroupNode node, boolean isHost) {

@@ -30,7 +30,7 @@ public record Plan(List<Move> moves, List<Skipped> skipped) {
         NO_QUORUM,
         /** A voter is down or halted, so the group has more urgent needs than an even load. */
         VOTER_DOWN,
-        /** Its move cannot end, because the target is down or has left the cluster. */
+        /** Its move cannot end, because the target is down, has halted, or has left the cluster. */
         MOVE_STUCK,
         /** Only nodes that are down could take the replica of the node that leaves. */
         TARGET_DOWN

@@ -143,7 +143,10 @@ public final class Planner {
         while (added.size() < count) {
             Optional<Host> best = hosts.values().stream()
                     .filter(placement::mayAdd)
-                    .min(Comparator.comparingInt(placement::votersInZoneOf).thenComparingInt(Host::groups));
+                    .min(Comparator.comparingInt(placement::votersInZoneOf)
+                            // A drained node is about to stop, or is being emptied, and so has the fewest groups.
+                            .thenComparing(host -> host.node().drained())
+                            .thenComparingInt(Host::groups));
             if (best.isEmpty()) {
                 break;
             }
@@ -205,14 +208,19 @@ public final class Planner {
         Optional<String> stuck = group.move()
                 .map(OverviewResponse.Move::to)
                 .filter(to -> !group.voters().contains(to))
-                .filter(to -> known(Set.of(to)).stream()
-                        .noneMatch(host -> host.node().up() && host.node().host()));
+                .filter(to -> !canCatchUp(group, to));
         if (stuck.isPresent()) {
             return Optional.of(new Skipped(group, Reason.MOVE_STUCK, List.of(stuck.get())));
         }
         return isRemoval || failed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Skipped(group, Reason.VOTER_DOWN, failed));
+    }
+
+    private boolean canCatchUp(Group group, String node) {
+        return known(Set.of(node)).stream()
+                        .anyMatch(host -> host.node().up() && host.node().host())
+                && group.replicas().stream().noneMatch(replica -> replica.node().equals(node) && replica.hasFailed());
     }
 
     private Optional<Skipped> awaitedTargets(Group group) {

@@ -31,10 +31,16 @@ public record GroupsResponse(
     /**
      * What decides whether a node can take another group.
      *
+     * @param standby whether it was started as a standby; the catalog learns that a little after the node has joined
      * @param freeBytes empty if the node has no disk, or does not know
      */
     public record NodeDetails(
-            String zone, boolean drained, List<String> kinds, OptionalLong freeBytes, OptionalLong availableBytes)
+            String zone,
+            boolean drained,
+            boolean standby,
+            List<String> kinds,
+            OptionalLong freeBytes,
+            OptionalLong availableBytes)
             implements Inline {}
 
     /**

@@ -44,6 +44,16 @@ class OverviewTest {
     }
 
     @Test
+    void a_standby_is_no_host_before_the_catalog_knows_its_role_but_after_its_promotion() {
+        OverviewResponse cluster = overview(
+                "{id: A, standby: true, groups: [{name: _catalog, role: learner}]}",
+                "{id: B, standby: true, groups: [{name: _catalog, role: follower}]}",
+                "{id: C, standby: false, groups: [{name: _catalog, role: learner}]}");
+
+        assertThat(cluster.nodes()).extracting(Node::host).containsExactly(false, true, true);
+    }
+
+    @Test
     void the_leader_of_the_highest_term_says_who_lags() {
         Group orders = overview(
                         "{id: A, groups: [{name: orders, role: leader, term: 2, bytes: 7, lagging: [B]}]}",

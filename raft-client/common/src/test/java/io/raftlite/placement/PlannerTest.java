@@ -12,6 +12,7 @@ import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.OverviewResponse.Group;
 import io.raftlite.protocol.OverviewResponse.Node;
 import io.raftlite.protocol.OverviewResponse.Replica;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -112,6 +113,33 @@ class PlannerTest {
 
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.skipped()).extracting(Skipped::reason).containsExactly(Reason.MOVE_STUCK);
+    }
+
+    @Test
+    void a_move_to_a_replica_that_has_halted_is_not_waited_for() {
+        List<Replica> replicas = new ArrayList<>(ORDERS.replicas());
+        replicas.add(new Replica("D", false, Replica.HALTED));
+        var cluster = Clusters.with(
+                new OverviewResponse(List.of(A, B, C, D), List.of(ORDERS)),
+                ORDERS,
+                replicas,
+                Optional.of(new OverviewResponse.Move("C", "D")));
+
+        Plan plan = Planner.rebalance(cluster);
+
+        assertThat(plan.moves()).isEmpty();
+        assertThat(plan.skipped()).extracting(Skipped::reason).containsExactly(Reason.MOVE_STUCK);
+    }
+
+    @Test
+    void a_drained_node_gets_a_new_group_only_if_its_zone_has_no_other_node() {
+        OptionalLong unknown = OptionalLong.empty();
+        Node drained = new Node("D", "D", "http://D", "three", true, true, false, true, List.of(), unknown, unknown);
+        var withC = new OverviewResponse(List.of(A, B, C, drained), List.of(ORDERS));
+        var withoutC = new OverviewResponse(List.of(A, B, node("E", "one"), drained), List.of());
+
+        assertThat(Planner.nodesOfNewGroup(withC, "carts", "store", 3)).containsExactlyInAnyOrder("A", "B", "C");
+        assertThat(Planner.nodesOfNewGroup(withoutC, "carts", "store", 3)).containsExactlyInAnyOrder("A", "B", "D");
     }
 
     @Test

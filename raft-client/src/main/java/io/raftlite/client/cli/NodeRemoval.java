@@ -19,28 +19,41 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Removes or replaces a node in all groups. Created groups move to other nodes first. The catalog comes last, because a node that has left it takes no
- * part in moves. A repetition skips the groups that are done.
+ * Removes or replaces a node in all groups. A repetition skips the groups that are done.
+ *
+ * <p>Groups are created, moved and deleted meanwhile, so the work is done in rounds, each with a new list. A round moves created
+ * groups to other nodes. Only if none can move, it changes the members of the groups that remain. The catalog comes last, because
+ * groups can arrive at the node until it has left the catalog.
  */
 final class NodeRemoval {
+    /** An undisturbed removal takes three rounds. */
+    private static final int MAX_ROUNDS = 20;
+
     /** The change to make in each group of the old node; {@code oldId} is the node's id in that group. */
     private interface Step {
         void execute(Group group, ClusterAdmin admin, String oldId) throws InterruptedException;
     }
 
-    /** Moves those of some groups away from the old node that can be moved. */
+    /** Moves those of some groups away from the old node that can be moved, and returns whether there were any. */
     private interface Evacuation {
-        void execute(List<Group> groups) throws InterruptedException;
+        boolean execute(List<Group> groups) throws InterruptedException;
     }
 
     private final CommandContext context;
     private final String old;
 
+    /** The old node's display name, by which a move names it. */
+    private String name;
+
     /** The groups that the old node has left. */
     private final Set<String> left = new HashSet<>();
+
+    /** The groups whose members were changed directly, or needed no change. */
+    private final Set<String> seen = new HashSet<>();
 
     /** The groups that have lost a voter, by what they still tolerate. */
     private final Map<String, List<String>> shrunk = new TreeMap<>();
@@ -48,6 +61,7 @@ final class NodeRemoval {
     NodeRemoval(CommandContext context, String old) {
         this.context = context;
         this.old = old;
+        this.name = old;
     }
 
     int remove(boolean isForced, Duration wait) throws InterruptedException {
@@ -65,9 +79,10 @@ final class NodeRemoval {
     }
 
     /** Moves the old node's votes to other nodes. A group loses a voter only if no node can take it, or by force. */
-    private void moveAway(List<Group> groups, boolean isForced, Duration wait) throws InterruptedException {
+    private boolean moveAway(List<Group> groups, boolean isForced, Duration wait) throws InterruptedException {
         if (groups.stream().noneMatch(group -> find(group, old).isPresent())) {
-            return;
+            groups.forEach(group -> requireNoMove(group, ""));
+            return false;
         }
         MovePlan plan = context.admin().planRemoval(old);
         for (Group group : groups) {
@@ -80,16 +95,18 @@ final class NodeRemoval {
                     && group.members().size() == 1
                     && find(group, old).filter(group.members()::contains).isPresent()) {
                 throw new Refused(
-                        old + " is the only member of the group " + group.name() + "; nothing was done",
+                        old + " is the only member of the group " + group.name()
+                                + (left.isEmpty() ? "; nothing was done" : ""),
                         "invalid-change",
                         "move or delete that group first, or replace the node: raft-client members replace "
                                 + DisplayText.shellQuoted(old) + " NEW-ID NEW-URL");
             }
         }
-        if (!isForced && !plan.skipped().isEmpty()) {
+        // A group that cannot move must not keep the others without a spare voter, so they move first.
+        if (plan.moves().isEmpty() && !isForced && !plan.skipped().isEmpty()) {
             throw cannotMove(plan.skipped().get(0));
         }
-        move(plan, wait);
+        return move(plan, wait);
     }
 
     private RaftClientException cannotMove(MovePlan.Skipped group) {
@@ -110,7 +127,7 @@ final class NodeRemoval {
                 + DisplayText.count(Math.max(0, running - (voters.size() / 2 + 1)), "failure");
     }
 
-    private void move(MovePlan plan, Duration wait) throws InterruptedException {
+    private boolean move(MovePlan plan, Duration wait) throws InterruptedException {
         for (MovePlan.Move move : new Moves(context, plan).make(Moves.PARALLEL, wait)) {
             if (Stream.of(
                             move.from().id(),
@@ -120,10 +137,12 @@ final class NodeRemoval {
                 left.add(move.group());
             }
         }
+        return !plan.moves().isEmpty();
     }
 
     int replace(String id, URI address, Duration wait, Terminal terminal) throws InterruptedException {
         List<Group> groups = context.admin().listGroups().all();
+        requireOneNode(groups);
         if (groups.stream()
                         .noneMatch(group -> find(group, old).isPresent()
                                 || at(group, address).isPresent())
@@ -210,7 +229,6 @@ final class NodeRemoval {
 
     /** Refuses a group with another move in progress, which would add the old node again or lose its target. */
     private void requireNoMove(Group group, String replacement) {
-        String name = find(group, old).map(Groups.Node::name).orElse(old);
         group.move()
                 .filter(move -> move.to().equals(name)
                         || (move.from().equals(name) && !move.to().equals(replacement)))
@@ -223,52 +241,114 @@ final class NodeRemoval {
                 });
     }
 
-    private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {
-        Set<String> seen = new HashSet<>();
-        List<Group> remaining = context.admin().listGroups().all();
-        while (!remaining.isEmpty()) {
-            evacuation.execute(remaining);
-            // New groups can be created on the old node until it leaves the catalog, so the catalog comes last.
-            for (Group group : remaining.size() == 1
-                    ? remaining
-                    : remaining.stream().filter(one -> !one.isCatalog()).toList()) {
-                seen.add(group.name());
-                try {
-                    execute(step, group);
-                } catch (RaftClientException failure) {
-                    context.note("stopped in the group " + group.name() + "; to continue, run the same command again");
-                    throw failure;
-                }
+    /** Finds the old node's name, and refuses if it is ambiguous: the plan would empty one node, and the other lose its votes. */
+    private void requireOneNode(List<Group> groups) {
+        Map<String, Groups.Node> nodes = new TreeMap<>();
+        for (Group group : groups) {
+            // In a fixed group, a node may have another id.
+            if (!group.kind().isEmpty()) {
+                findAll(group, old).forEach(node -> nodes.put(node.id(), node));
             }
-            remaining = context.admin().listGroups().all().stream()
-                    .filter(group -> !seen.contains(group.name()))
-                    .filter(group -> group.kind().isEmpty()
-                            || group.isCatalog()
-                            || find(group, old).isPresent())
-                    .toList();
         }
-        shrunk.forEach(
-                (tolerance, groups) -> context.note("left with " + tolerance + ": " + String.join(", ", groups)));
+        if (nodes.size() > 1) {
+            throw new Refused(
+                    old + " names several nodes; nothing was done",
+                    "invalid-change",
+                    "give the id or the address of one: "
+                            + nodes.values().stream()
+                                    .map(node -> node.id() + " at " + node.url())
+                                    .collect(Collectors.joining(", ")));
+        }
+        nodes.values().forEach(node -> name = node.name());
+    }
+
+    private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {
+        try {
+            List<Group> remaining = context.admin().listGroups().all();
+            requireOneNode(remaining);
+            for (int round = 1; !remaining.isEmpty(); round++) {
+                if (round > MAX_ROUNDS) {
+                    throw new Refused(
+                            "groups keep arriving at " + old,
+                            "conflict",
+                            "keep new groups away from it, and repeat this command: raft-client drain "
+                                    + DisplayText.shellQuoted(old));
+                }
+                if (!evacuation.execute(remaining)) {
+                    executeInAll(step, remaining);
+                }
+                remaining = context.admin().listGroups().all().stream()
+                        .filter(this::remains)
+                        .toList();
+            }
+        } finally {
+            // Also after a failure, because a repetition knows nothing of these groups.
+            shrunk.forEach(
+                    (tolerance, groups) -> context.note("left with " + tolerance + ": " + String.join(", ", groups)));
+        }
         context.note(
                 left.isEmpty()
                         ? old + " is no member of any group; nothing was done"
                         : old + " has left " + DisplayText.count(left.size(), "group") + "; you can stop it");
     }
 
+    /** Returns whether a group needs another round. The old node may return to a created group, or to its name. */
+    private boolean remains(Group group) {
+        if (!isCreated(group)) {
+            return !seen.contains(group.name());
+        }
+        if (group.move().filter(move -> move.to().equals(name)).isPresent()) {
+            return true;
+        }
+        // The catalog learns of a direct change a little later.
+        return find(group, old).isPresent() && (!seen.contains(group.name()) || isStillMember(group));
+    }
+
+    private boolean isStillMember(Group group) {
+        try (RaftClient client = context.client().group(group.name())) {
+            return member(group, client.admin()).isPresent();
+        }
+    }
+
+    private void executeInAll(Step step, List<Group> groups) throws InterruptedException {
+        for (Group group : groups) {
+            if (group.isCatalog() && groups.size() > 1) {
+                continue;
+            }
+            seen.add(group.name());
+            try {
+                execute(step, group);
+            } catch (RaftClientException failure) {
+                context.note("stopped in the group " + group.name() + "; to continue, run the same command again");
+                throw failure;
+            }
+        }
+    }
+
     private void execute(Step step, Group group) throws InterruptedException {
-        Optional<String> listed = find(group, old).map(Groups.Node::id);
-        if (left.contains(group.name()) || (listed.isEmpty() && !group.kind().isEmpty())) {
+        if (find(group, old).isEmpty() && !group.kind().isEmpty()) {
             return;
         }
         try (RaftClient client = context.client().group(group.name())) {
-            // The list of groups may be stale, and has no ids from nodes of release 1.1.
-            Members members = client.admin().members();
-            Optional<Members.Member> member = listed.flatMap(members::find).or(() -> members.find(old));
+            Optional<Members.Member> member = member(group, client.admin());
             if (member.isPresent()) {
                 step.execute(group, client.admin(), member.get().id());
                 left.add(group.name());
                 context.note("group " + group.name() + ": " + old + " has left");
             }
+        }
+    }
+
+    /** Asks a group for the old node, because the list of groups may be stale, and has no ids from nodes of release 1.1. */
+    private Optional<Members.Member> member(Group group, ClusterAdmin admin) {
+        try {
+            Members members = admin.members();
+            return find(group, old).map(Groups.Node::id).flatMap(members::find).or(() -> members.find(old));
+        } catch (Refused refusal) {
+            if (isCreated(group) && refusal.code().equals("unknown-group")) {
+                return Optional.empty();
+            }
+            throw refusal;
         }
     }
 
@@ -283,13 +363,17 @@ final class NodeRemoval {
     }
 
     private static Optional<Groups.Node> find(Group group, String node) {
+        return findAll(group, node).stream().findFirst();
+    }
+
+    /** Returns the member with this id, or else those with this name or address. */
+    private static List<Groups.Node> findAll(Group group, String node) {
+        boolean isId = group.nodes().stream().anyMatch(member -> member.id().equals(node));
         return group.nodes().stream()
-                .filter(member -> member.id().equals(node))
-                .findFirst()
-                .or(() -> group.nodes().stream()
-                        .filter(member -> member.name().equals(node)
-                                || member.url().toString().equals(node))
-                        .findFirst());
+                .filter(member -> isId
+                        ? member.id().equals(node)
+                        : member.name().equals(node) || member.url().toString().equals(node))
+                .toList();
     }
 
     private static Optional<Groups.Node> at(Group group, URI address) {
