@@ -34,6 +34,8 @@ final class DemoCommand {
         spec.addOption(port());
         spec.addOption(
                 CommandSpecs.option("--data", Path.class, "DIR", "where the nodes keep their data [./data/demo]"));
+        spec.addOption(CommandSpecs.flag(
+                "--groups", "host several groups in three zones, with the data in ./data/demo-groups"));
         spec.addOption(CommandSpecs.flag("--in-memory", "keep all data in memory"));
         spec.addOption(
                 CommandSpecs.option("--log-level", String.class, "LEVEL", "error, warn, info, debug or trace [warn]"));
@@ -70,11 +72,13 @@ final class DemoCommand {
         String level = parsed.matchedOptionValue("--log-level", "warn");
         LogSetup.requireKnown(level, "text");
         ProcessShutdown.exitWithZeroOnTerm();
+        boolean hasGroups = parsed.hasMatchedOption("--groups");
         DemoOptions options = new DemoOptions(
                 port,
-                parsed.matchedOptionValue("--data", Path.of("data", "demo")),
+                parsed.matchedOptionValue("--data", Path.of("data", hasGroups ? "demo-groups" : "demo")),
                 parsed.hasMatchedOption("--in-memory"),
-                level);
+                level,
+                hasGroups);
         try {
             RunningDemo demo = RunningDemo.start(options);
             // The nodes log, and a proxied request that fails is no error here: nodes are killed on purpose.

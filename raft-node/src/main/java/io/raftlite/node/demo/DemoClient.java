@@ -37,17 +37,19 @@ public final class DemoClient {
             body.addProperty(action.valueName(), value);
         }
         String url = "http://localhost:" + RunningDemo.controlPort(port) + "/demo/" + action.word();
-        print(DemoState.JSON.fromJson(request(url, Optional.of(body), TIMEOUT_MILLIS), DemoState.class), out);
+        print(DemoState.JSON.fromJson(request("POST", url, Optional.of(body), TIMEOUT_MILLIS), DemoState.class), out);
     }
 
     /**
-     * Sends a POST if there is a body, else a GET. It uses the JDK's own client, because OkHttp takes longer to load.
+     * Sends a request. It uses the JDK's own client, because OkHttp takes longer to load.
      *
      * @throws IllegalArgumentException if the request is refused, saying why
      */
-    static JsonObject request(String url, Optional<JsonObject> body, int timeoutMillis) throws IOException {
+    static JsonObject request(String method, String url, Optional<JsonObject> body, int timeoutMillis)
+            throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
+        connection.setRequestMethod(method);
         connection.setConnectTimeout(timeoutMillis);
         connection.setReadTimeout(timeoutMillis);
         if (body.isPresent()) {
@@ -57,7 +59,7 @@ public final class DemoClient {
                 out.write(body.get().toString().getBytes(StandardCharsets.UTF_8));
             }
         }
-        boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+        boolean isDone = connection.getResponseCode() < HttpURLConnection.HTTP_MULT_CHOICE;
         try (InputStream response = isDone ? connection.getInputStream() : connection.getErrorStream()) {
             JsonObject json = JsonTree.object(JsonTree.text(response));
             if (!isDone) {

@@ -17,6 +17,7 @@ final class DemoCluster implements AutoCloseable {
     static final int FOUNDERS = 3;
 
     private static final List<String> NAMES = List.of("A", "B", "C", "D", "E");
+    private static final List<String> ZONES = List.of("eu-1a", "eu-1b", "eu-1c");
 
     private final DemoOptions options;
     private final InetAddress host;
@@ -64,6 +65,9 @@ final class DemoCluster implements AutoCloseable {
         } else {
             arguments.addAll(
                     List.of("--data", options.data().resolve(node.name()).toString()));
+        }
+        if (options.hasGroups()) {
+            arguments.addAll(List.of("--groups", "--zone", ZONES.get(nodes.indexOf(node) % ZONES.size())));
         }
         if (founders().contains(node)) {
             arguments.add("--peers");

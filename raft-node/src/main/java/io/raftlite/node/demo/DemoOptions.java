@@ -8,5 +8,6 @@ import java.nio.file.Path;
  * @param port the first of the ports
  * @param data where the nodes keep their data, unless it is in memory
  * @param logLevel what the nodes log to the terminal
+ * @param hasGroups whether the nodes host groups, in three zones
  */
-public record DemoOptions(int port, Path data, boolean isInMemory, String logLevel) {}
+public record DemoOptions(int port, Path data, boolean isInMemory, String logLevel, boolean hasGroups) {}

@@ -2,6 +2,7 @@ package io.raftlite.node.demo;
 
 import com.google.gson.JsonObject;
 import io.raftlite.common.Platform;
+import io.raftlite.node.http.Addresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -16,6 +17,8 @@ public final class RunningDemo implements AutoCloseable {
     private static final int PAUSE_MILLIS = 20;
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int DEFAULT_PORT = 5000;
+    private static final int CREATE_ATTEMPTS = 60;
+    private static final List<String> GROUPS = List.of("orders", "carts", "users", "stock", "invoices", "sessions");
 
     private final DemoOptions options;
     private final DemoCluster demo;
@@ -57,13 +60,42 @@ public final class RunningDemo implements AutoCloseable {
                 return false;
             }
             // Its relay lets this request wait until the node listens.
-            cluster = fetchCluster(demo.founders().get(0).url());
+            cluster = fetchCluster(demo.founders().get(0).url() + (options.hasGroups() ? "/groups/_catalog" : ""));
             // The nodes are waiting for an election now, so there is time to start the control server.
             serve();
             TimeUnit.MILLISECONDS.sleep(cluster.isEmpty() ? PAUSE_MILLIS : 0);
         }
+        if (options.hasGroups() && !createGroups()) {
+            return false;
+        }
         print(cluster.get().leader.url, out);
-        demo.startOthers(cluster.get().members.stream().map(Member::url).toList());
+        demo.startOthers(cluster.get().members.stream()
+                .map(member -> Addresses.port(member.url()))
+                .toList());
+        return true;
+    }
+
+    /** Creates the groups that do not exist yet. Returns false if a node has ended. */
+    private boolean createGroups() throws IOException, InterruptedException {
+        JsonObject body = new JsonObject();
+        body.addProperty("replicas", DemoCluster.FOUNDERS);
+        int created = 0;
+        for (int failures = 0; created < GROUPS.size(); ) {
+            String url = demo.founders().get(0).url() + "/api/v1/groups/" + GROUPS.get(created);
+            try {
+                DemoClient.request("PUT", url, Optional.of(body), 30 * TIMEOUT_MILLIS);
+                created++;
+            } catch (IOException | IllegalArgumentException notYet) {
+                // The catalog has a leader before its third node listens.
+                if (!demo.founders().stream().allMatch(DemoNode::isRunning)) {
+                    return false;
+                }
+                if (++failures == CREATE_ATTEMPTS) {
+                    throw new IOException("cannot create a group: " + notYet.getMessage(), notYet);
+                }
+                TimeUnit.MILLISECONDS.sleep(TIMEOUT_MILLIS);
+            }
+        }
         return true;
     }
 
@@ -98,25 +130,36 @@ public final class RunningDemo implements AutoCloseable {
                 + (options.isInMemory() ? "in memory only" : options.data().toAbsolutePath()));
         out.println();
         if (hasPage) {
-            out.println("  Watch it, break it, and take the tour:  http://localhost:" + page);
+            String invitation = options.hasGroups() ? "Watch its groups" : "Watch it, break it, and take the tour";
+            out.println("  " + invitation + ":  http://localhost:" + page);
         } else {
             out.println("  There is no page, because it needs port " + page + "; use another --port.");
         }
         out.println();
         out.println("  Try these commands in another terminal:");
         out.println();
-        out.println(client + " \"SET x=100\"");
-        out.println(client + " get x");
-        out.println(client + " status");
-        String first = demo.founders().get(0).url();
-        // The two shells of Windows quote JSON in different ways.
-        out.println(
-                Platform.IS_WINDOWS
-                        ? "    curl.exe " + first + "/api/v1/kv/x"
-                        : "    curl -d '{\"command\":\"SET y=200\"}' " + first + "/submit");
-        if (hasPage) {
-            out.println(node + " partition A" + port);
-            out.println(node + " heal" + port);
+        if (options.hasGroups()) {
+            out.println(client + " --group orders set x 100");
+            out.println(client + " groups");
+            if (hasPage) {
+                out.println(node + " start D" + port);
+                out.println(client + " groups rebalance --yes");
+                out.println(node + " kill B" + port);
+            }
+        } else {
+            out.println(client + " \"SET x=100\"");
+            out.println(client + " get x");
+            out.println(client + " status");
+            String first = demo.founders().get(0).url();
+            // The two shells of Windows quote JSON in different ways.
+            out.println(
+                    Platform.IS_WINDOWS
+                            ? "    curl.exe " + first + "/api/v1/kv/x"
+                            : "    curl -d '{\"command\":\"SET y=200\"}' " + first + "/submit");
+            if (hasPage) {
+                out.println(node + " partition A" + port);
+                out.println(node + " heal" + port);
+            }
         }
         out.println();
         out.println("  To watch elections, heartbeats and commits, start the demo with --log-level info.");
@@ -137,7 +180,7 @@ public final class RunningDemo implements AutoCloseable {
     /** Fetches leader and members from a node; empty if it does not respond, or knows no leader. */
     private static Optional<Cluster> fetchCluster(String node) {
         try {
-            JsonObject json = DemoClient.request(node + "/api/v1/cluster", Optional.empty(), TIMEOUT_MILLIS);
+            JsonObject json = DemoClient.request("GET", node + "/api/v1/cluster", Optional.empty(), TIMEOUT_MILLIS);
             return json.get("leader") instanceof JsonObject
                     ? Optional.of(DemoState.JSON.fromJson(json, Cluster.class))
                     : Optional.empty();
