@@ -17,12 +17,21 @@ final class Chromium {
 
     /** Returns the path of Chromium, or skips the test if there is none. */
     static String find() {
+        return find(NAMES);
+    }
+
+    /** Returns the path of its WebDriver server, or skips the test if there is none. */
+    static String findDriver() {
+        return find(List.of("chromedriver"));
+    }
+
+    private static String find(List<String> names) {
         Optional<String> found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .flatMap(path -> NAMES.stream().map(name -> Path.of(path, name)))
+                .flatMap(path -> names.stream().map(name -> Path.of(path, name)))
                 .filter(Files::isExecutable)
                 .map(Path::toString)
                 .findFirst();
-        assumeTrue(found.isPresent(), "skipped, for there is none of " + NAMES + " on the PATH");
+        assumeTrue(found.isPresent(), "skipped, for there is none of " + names + " on the PATH");
         return found.orElseThrow();
     }
 }

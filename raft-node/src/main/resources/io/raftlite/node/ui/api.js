@@ -1,12 +1,26 @@
 /*
- * Sends requests to the node that served this page. If that needs a token, prompts for one, and keeps it only in
- * memory.
+ * Sends requests to the node that served this page. If that needs a token, prompts for one. The tab keeps it, so that
+ * the page of the cluster and those of its groups ask only once.
  */
 
 import {byId, write} from "./dom.js";
 
-let token = "";
+const TOKEN_KEY = "raft-token";
+
+/* The group whose page this is, if any. */
+export const group = location.pathname.match(/\/groups\/([a-z0-9_-]+)\/[^/]*$/)?.[1];
+
+let token = inTab(storage => storage.getItem(TOKEN_KEY)) ?? "";
 let asking = null;
+
+/* A browser may forbid storage; then each page asks for the token. */
+function inTab(use) {
+  try {
+    return use(sessionStorage);
+  } catch {
+    return null;
+  }
+}
 
 /* An error response of the node, as problem details: https://www.rfc-editor.org/rfc/rfc9457. */
 export class Problem extends Error {
@@ -55,6 +69,7 @@ export function askForToken(reason) {
     write(byId("token-reason"), reason);
     dialog.querySelector("form").onsubmit = () => {
       token = field.value.trim();
+      inTab(storage => storage.setItem(TOKEN_KEY, token));
       field.value = "";
       asking = null;
       resolve();

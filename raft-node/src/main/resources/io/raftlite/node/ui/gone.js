@@ -37,18 +37,21 @@ export class Gone {
   update({nodes}) {
     byId("gone").hidden = false;
     const others = this.isAtHome ? [] : nodes.filter(node => roleOf(node) !== "unreachable" && isOther(node.url));
-    sync(byId("others"), others, node => node.url, node => html("a", {href: node.url}, `Go to ${node.name}`), () => {});
+    sync(byId("others"), others, node => node.url, node => html("a", {href: pageAt(node.url)}, `Go to ${node.name}`), () => {});
     const isTyping = document.activeElement?.matches("input") || document.querySelector("dialog[open]");
     const follows = others.length > 0 && !this.#stays && !isTyping;
     byId("stay").hidden = !follows;
     write(byId("gone-text"), follows ? `This page moves on to ${others[0].name} in a moment.` : "Trying again …");
     if (follows && performance.now() - this.#since > GRACE_PERIOD + REDIRECT_DELAY) {
       this.#stays = true;
-      location.assign(others[0].url);
+      location.assign(pageAt(others[0].url));
     }
   }
 }
 
-function isOther(url) {
+/* Without its final slash, the address of a group is no page, and needs a token. */
+export const pageAt = url => url.replace(/\/?$/, "/");
+
+export function isOther(url) {
   return URL.canParse(url) && /^https?:$/.test(new URL(url).protocol) && new URL(url).origin !== location.origin;
 }

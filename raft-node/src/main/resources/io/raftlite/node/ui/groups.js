@@ -1,50 +1,86 @@
-/* The page of a port with several groups: lists them, those with a fault first, each with a link to its own page. */
+/* The page of a cluster with groups: polls the overview, and shows the verdict, the nodes and the matrix. */
 
-import {call} from "./api.js";
-import {byId, html, sync, write} from "./dom.js";
+import {Problem, askForToken, call, request} from "./api.js";
+import {byId, copy, html, set, sync, write} from "./dom.js";
+import {Gone} from "./gone.js";
+import {showMatrix} from "./matrix.js";
+import {judge, verdictOf} from "./overview.js";
+import {LOST} from "./verdict.js";
+import {number, plural, size} from "./words.js";
 
-const PAUSE_MILLIS = 2000;
+/* Every node lists all its groups for an overview, so a large cluster is asked less often. */
+const PAUSE = 2000;
+const PAUSE_PER_GROUP = 5;
+const TIMEOUT = 15_000;
 
-const row = group => html("tr", {},
-  html("th", {scope: "row"}, html("a", {href: `groups/${group.name}/`}, group.name)),
-  html("td", {}), html("td", {}), html("td", {class: "number"}), html("td", {}));
+const gone = new Gone();
+let cluster = {nodes: [], groups: []};
+let self;
 
-function fill(element, group) {
-  write(element.cells[1], group.leader?.name ?? "none");
-  write(element.cells[2], group.halted ? "halted" : group.role);
-  write(element.cells[3], String(group.term));
-  write(element.cells[4], group.fault);
+function showVerdict({level, title, text, command}) {
+  set(byId("verdict"), "class", level);
+  write(byId("verdict-title"), title);
+  write(byId("verdict-text"), text);
+  write(byId("verdict-command"), command ?? "");
+  byId("remedy").hidden = !command;
+  write(byId("announcement"), title);
+  document.title = `${title} · Raft Lite`;
 }
 
-function fault(group, states) {
-  if (group.halted) return "halted at this node";
-  if (group.orphan) return "a leftover";
-  const down = group.members.filter(member => states[member.url] === "unreachable").map(member => member.id);
-  return [group.leader ? "" : "no leader", down.length ? `${down.join(", ")} unreachable` : ""].filter(Boolean).join("; ");
+function showFigures({nodes, groups}) {
+  const share = (items, test) => `${number(items.filter(test).length)} of ${number(items.length)}`;
+  write(byId("available"), share(groups, group => group.level !== "bad"));
+  write(byId("up"), share(nodes, node => node.up));
+  write(byId("moving"), number(groups.filter(group => group.move).length));
 }
 
-function summary(groups, states) {
-  // The settings may still name a node that was replaced.
-  const nodes = new Map(groups.flatMap(group => group.members).map(member => [member.url, member.id]));
-  const unusual = [...nodes].filter(([url]) => states[url] && states[url] !== "up").map(([url, id]) => `${id} is ${states[url]}.`);
-  const halted = groups.filter(group => group.halted).length;
-  const running = groups.filter(group => !group.halted);
-  return [...unusual, halted ? `${halted} halted here.` : "",
-    `${running.filter(group => group.leader).length} of ${groups.length} have a leader.`,
-    `This node leads ${running.filter(group => group.role === "leader").length}.`].filter(Boolean).join(" ");
+function fillNode(item, node) {
+  const [name, state, load, disk] = item.children;
+  set(item, "class", node.up ? null : "bad");
+  write(name, node.name);
+  write(state, !node.up ? "down" : node.drained ? "drained" : node.standby ? "standby" : "up");
+  write(load, `${plural(node.groups, "group")}, leads ${number(node.leads)}`);
+  write(disk, typeof node.freeBytes === "number" ? `${size(node.bytes)} used, ${size(node.freeBytes)} free` : "");
 }
 
-async function show() {
+function showZones({nodes}) {
+  sync(byId("zones"), [...new Set(nodes.map(node => node.zone))], zone => zone,
+    zone => html("div", {}, html("h3", {}, zone ? `Zone ${zone}` : "No zone"), html("ul")),
+    (element, zone) => sync(element.lastChild, nodes.filter(node => node.zone === zone), node => node.id,
+      () => html("li", {}, html("strong"), html("span"), html("small"), html("small")), fillNode));
+}
+
+async function refresh() {
   try {
-    const {groups, states} = await call("/groups?all");
-    const rows = groups.map(group => ({...group, fault: fault(group, states)}));
-    sync(byId("group-rows"), [...rows.filter(group => group.fault), ...rows.filter(group => !group.fault)], group => group.name, row, fill);
-    write(byId("summary"), summary(groups, states));
+    // The first request may wait for the user to type a token, so it has no timeout.
+    self ??= (await call("/groups")).id;
+    const overview = await call("/api/v1/overview", {signal: AbortSignal.timeout(TIMEOUT)});
+    cluster = {...judge(overview), self};
+    gone.open();
+    showVerdict(verdictOf(cluster));
+    showFigures(cluster);
+    showZones(cluster);
+    showMatrix(cluster);
   } catch (failure) {
-    write(byId("summary"), `The list is not up to date: ${failure.message}`);
+    if (failure.status === 403) {
+      await askForToken(`${failure.message}. Use another token.`);
+      return;
+    }
+    showVerdict(LOST);
+    gone.lose(failure instanceof Problem ? failure.message : undefined);
+    gone.update({nodes: cluster.nodes.filter(node => node.up)});
   }
-  setTimeout(show, PAUSE_MILLIS);
 }
 
+async function poll() {
+  if (!document.hidden) {
+    await refresh();
+  }
+  setTimeout(poll, PAUSE + PAUSE_PER_GROUP * cluster.groups.length);
+}
+
+byId("copy-remedy").addEventListener("click", event => copy(byId("verdict-command").textContent, event.currentTarget));
 write(byId("address"), location.host);
-show();
+// The page of the demo keeps working when nodes die.
+request("/demo/state").then(response => { gone.isAtHome = response.ok; }, () => {});
+poll();

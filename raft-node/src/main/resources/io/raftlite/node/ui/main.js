@@ -1,6 +1,6 @@
 /* Connects the feed, the history and the views of the page. */
 
-import {call, request} from "./api.js";
+import {call, group, request} from "./api.js";
 import {showCharts} from "./charts.js";
 import {clusterOf} from "./cluster.js";
 import {byId, copy, set, write} from "./dom.js";
@@ -94,7 +94,7 @@ function showWords() {
 function announce(title) {
   const leader = cluster.leader ? ` ${cluster.leader.name} leads term ${cluster.term}.` : "";
   write(byId("announcement"), `${title}.${leader}`);
-  document.title = `${title} · Raft Lite`;
+  document.title = [title, group, "Raft Lite"].filter(Boolean).join(" · ");
 }
 
 function refreshStore() {
@@ -131,6 +131,8 @@ async function startDemo() {
 
 byId("copy-remedy").addEventListener("click", event => copy(byId("verdict-command").textContent, event.currentTarget));
 write(byId("address"), location.host);
+write(byId("group"), group ?? "");
+byId("trail").hidden = !group;
 requestAnimationFrame(frame);
 feed.run();
 startStore();

@@ -1,13 +1,12 @@
 /* The members and what can be done with them. A dialog says first what a change does to the majority. */
 
-import {call, post} from "./api.js";
+import {call, group, post} from "./api.js";
 import {majorityOf, roleOf} from "./cluster.js";
 import {byId, html, set, sync, write} from "./dom.js";
 import {number, plural, quoted} from "./words.js";
 
 const dialog = byId("change");
 // The page of a group changes only that group. Without --group, "members remove" would change all of them.
-const group = location.pathname.match(/\/groups\/([a-z0-9_-]+)\/[^/]*$/)?.[1];
 const client = group ? `raft-client --group ${group}` : "raft-client";
 let cluster = {nodes: [], voters: []};
 let pending = null;

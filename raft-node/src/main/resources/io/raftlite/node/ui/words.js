@@ -19,6 +19,11 @@ export const shortIndex = index => index < 10_000 ? whole.format(index) : `…${
 
 export const millis = value => isKnown(value) ? `${measure(value)} ms` : UNKNOWN;
 
+export function size(bytes) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${number(bytes / 1024 ** power)} ${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+}
+
 export const timeOfDay = time => clock.format(time);
 
 export const plural = (count, one) => `${whole.format(count)} ${one}${count === 1 ? "" : "s"}`;
@@ -31,9 +36,9 @@ export function ago(milliseconds) {
 export const list = names => names.length < 2
   ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names[names.length - 1]}`;
 
-/* A name that fits into a shape: the host without its domain, or the end of an address. */
+/* A name that fits into a shape: the host without its domain and group, or the end of an address. */
 export function shortName(name) {
-  const plain = name.replace(/^https?:\/\//, "");
+  const plain = name.replace(/^https?:\/\//, "").replace(/(\/groups)?\/[a-z0-9_-]+$/, "");
   const host = /^[\d.:[\]a-f]+$/i.test(plain) ? plain : plain.replace(/\.[^:]*/, "");
   return host.length <= 9 ? host : `…${host.slice(-8)}`;
 }
