@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
 /** Combines the catalog with the lists of the nodes that have responded. Any other node counts as down. */
 public final class Overview {
@@ -41,13 +40,28 @@ public final class Overview {
 
     private Overview(Collection<GroupsResponse> responses) {
         for (GroupsResponse list : responses) {
-            lists.put(list.id(), list);
+            String id = idOf(list);
+            lists.put(id, list);
             for (GroupsResponse.Group copy : list.groups()) {
                 if (!copy.orphan()) {
-                    copies.computeIfAbsent(copy.name(), name -> new TreeMap<>()).put(list.id(), copy);
+                    copies.computeIfAbsent(copy.name(), name -> new TreeMap<>()).put(id, copy);
                 }
             }
         }
+    }
+
+    /**
+     * Returns the id that a node has in its groups, above all in the catalog. The id in its list is the one that it would give itself,
+     * and a node that has joined may have got another.
+     */
+    private static String idOf(GroupsResponse list) {
+        return list.groups().stream()
+                .sorted(Comparator.comparing(copy -> !copy.name().equals(OverviewResponse.CATALOG)))
+                .flatMap(copy -> copy.members().stream()
+                        .filter(member -> copy.url().equals(member.url() + "/groups/" + copy.name())))
+                .map(GroupNode::id)
+                .findFirst()
+                .orElse(list.id());
     }
 
     /** Returns the nodes by id, and the groups by name; a cluster with only fixed groups has no catalog. */
@@ -100,13 +114,8 @@ public final class Overview {
 
     /** Takes the members from the catalog, because that decides which moves are possible. */
     private Group created(CatalogResponse.Group group) {
-        List<Replica> replicas = replicas(
-                group.name(),
-                group.members(),
-                group.members().stream()
-                        .filter(member -> member.voter().orElse(true))
-                        .map(GroupNode::id)
-                        .collect(Collectors.toSet()));
+        List<Replica> replicas =
+                replicas(group.name(), group.members(), member -> member.voter().orElse(true));
         return new Group(
                 group.name(),
                 group.id(),
@@ -123,27 +132,39 @@ public final class Overview {
     private Group fixed(String name) {
         GroupsResponse.Group newest = newest(name).orElseThrow();
         // Release 1.2 lists no voters, but each of its members says whether it is a learner.
-        List<String> voters = newest.details().map(GroupDetails::voters).orElseGet(() -> newest.members().stream()
-                .map(GroupNode::id)
-                .filter(id -> copy(name, id)
+        Predicate<GroupNode> isVoter = member -> newest.details()
+                .map(details -> details.voters().contains(member.id()))
+                .orElseGet(() -> copy(name, nodeOf(member))
                         .filter(copy -> copy.role().equals(Replica.LEARNER))
-                        .isEmpty())
-                .toList());
-        List<Replica> replicas = replicas(name, newest.members(), Set.copyOf(voters));
+                        .isEmpty());
+        List<Replica> replicas = replicas(name, newest.members(), isVoter);
         String kind = name.equals(OverviewResponse.CATALOG) ? name : "";
         return new Group(name, "", kind, bytes(name), tolerates(replicas), replicas, Optional.empty());
     }
 
-    private List<Replica> replicas(String group, List<GroupNode> members, Set<String> voters) {
-        members.forEach(member -> nodes.computeIfAbsent(member.id(), id -> node(member, /* isHost= */ false)));
+    private List<Replica> replicas(String group, List<GroupNode> members, Predicate<GroupNode> isVoter) {
+        members.forEach(member -> nodes.computeIfAbsent(nodeOf(member), id -> node(member, /* isHost= */ false)));
         Optional<GroupsResponse.Group> leader = newest(group).filter(Overview::isLeader);
         return members.stream()
-                .map(GroupNode::id)
-                .map(id -> new Replica(id, voters.contains(id), state(group, id, voters.contains(id), leader)))
+                .map(member -> new Replica(
+                        nodeOf(member), isVoter.test(member), state(group, member, isVoter.test(member), leader)))
                 .toList();
     }
 
-    private String state(String group, String node, boolean isVoter, Optional<GroupsResponse.Group> leader) {
+    /** Returns the id of a member's node. In a fixed group, the member may have another id than in the catalog. */
+    private String nodeOf(GroupNode member) {
+        if (nodes.containsKey(member.id()) || member.voter().isPresent()) {
+            return member.id();
+        }
+        return nodes.values().stream()
+                .filter(node -> !member.url().isEmpty() && node.url().equals(member.url()))
+                .map(Node::id)
+                .findAny()
+                .orElse(member.id());
+    }
+
+    private String state(String group, GroupNode member, boolean isVoter, Optional<GroupsResponse.Group> leader) {
+        String node = nodeOf(member);
         Optional<GroupsResponse.Group> copy = copy(group, node);
         if (copy.isEmpty()) {
             return lists.containsKey(node) ? Replica.STARTING : Replica.DOWN;
@@ -155,7 +176,7 @@ public final class Overview {
             return Replica.LEADER;
         }
         if (leader.flatMap(GroupsResponse.Group::details)
-                .filter(details -> details.lagging().contains(node))
+                .filter(details -> details.lagging().contains(member.id()))
                 .isPresent()) {
             return Replica.LAGGING;
         }

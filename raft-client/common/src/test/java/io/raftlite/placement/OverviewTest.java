@@ -54,6 +54,21 @@ class OverviewTest {
     }
 
     @Test
+    void a_node_that_has_joined_is_known_by_its_id_in_the_catalog_also_in_a_fixed_group() {
+        OverviewResponse cluster = Overview.of(
+                Optional.of(read(CatalogResponse.class, "{nodes: [{id: D, url: 'http://d'}]}")),
+                List.of(read(GroupsResponse.class, """
+                        {id: 'http://d', groups: [
+                          {name: fixed, url: 'http://d/groups/fixed', role: leader, members: [{id: other, url: 'http://d'}]},
+                          {name: _catalog, url: 'http://d/groups/_catalog', role: leader, members: [{id: D, url: 'http://d'}]}]}""")));
+
+        assertThat(cluster.nodes()).extracting(Node::id, Node::up).containsExactly(tuple("D", true));
+        assertThat(cluster.groups())
+                .flatExtracting(Group::replicas)
+                .containsExactly(new Replica("D", true, "leader"), new Replica("D", true, "leader"));
+    }
+
+    @Test
     void the_leader_of_the_highest_term_says_who_lags() {
         Group orders = overview(
                         "{id: A, groups: [{name: orders, role: leader, term: 2, bytes: 7, lagging: [B]}]}",
