@@ -21,9 +21,6 @@ final class Diagnosis {
     /** A follower learns of a commit with the next message, so it is always a few entries behind. */
     private static final long UP_TO_DATE_LAG = 100;
 
-    /** The text by which a node's refusal shows that a member has lost data. Nodes send it, so it must not change. */
-    static final String ADD_AGAIN = "remove the member and add it again";
-
     private static final String FREE_SPACE = "free space there; the nodes then resume by themselves";
     private static final String READ_LOG = ", and read its log";
 
@@ -186,7 +183,7 @@ final class Diagnosis {
                 .toList();
         List<NodeStatus> full = voters.stream().filter(NodeStatus::diskFull).toList();
         List<NodeStatus> refused = voters.stream()
-                .filter(node -> node.refusal().contains(ADD_AGAIN))
+                .filter(node -> hasLostData(node, members))
                 .toList();
         List<NodeStatus> halted = voters.stream().filter(NodeStatus::isHalted).toList();
         int quorum = voters.size() / 2 + 1;
@@ -260,6 +257,11 @@ final class Diagnosis {
                         change.replace(down.get(0).id()));
             }
         }
+    }
+
+    /** Returns whether the members of a group refuse a node because its data is lost or old. */
+    static boolean hasLostData(NodeStatus node, List<Member> members) {
+        return members.stream().anyMatch(member -> member.id().equals(node.id()) && member.hasLostData());
     }
 
     /** A recovery needs every member that is not called lost, so the learners that are down count too. */
@@ -370,7 +372,7 @@ final class Diagnosis {
         if (!node.refusal().isEmpty()) {
             problem(
                     "messages to or from " + name(node) + " are refused: " + node.refusal(),
-                    node.refusal().contains(ADD_AGAIN)
+                    hasLostData(node, members)
                             ? Advice.of(
                                     "to remove it and add it again: ",
                                     change.remove(node.id()),

@@ -33,7 +33,7 @@ final class GroupsExamination {
             "wait if their program has just begun; else let it call RaftGroups.group or RaftGroups.store");
 
     /** A node as a member of one group. */
-    private record Replica(NodeStatus node, ClusterStatus group) {}
+    private record Replica(NodeStatus node, ClusterStatus group, boolean hasLostData) {}
 
     private final Groups groups;
     private final Map<Group, Survey> surveys;
@@ -51,7 +51,7 @@ final class GroupsExamination {
         for (Survey survey : surveys.values()) {
             survey.status().unremoved().stream().map(NodeStatus::ofNode).forEach(node -> replicas.computeIfAbsent(
                             node.url(), url -> new ArrayList<>())
-                    .add(new Replica(node, survey.status())));
+                    .add(new Replica(node, survey.status(), Diagnosis.hasLostData(node, survey.aggregator().members()))));
             survey.aggregator().reports().stream()
                     .filter(StatusReport::isReachable)
                     .map(StatusReport::ofNode)
@@ -106,19 +106,11 @@ final class GroupsExamination {
         return ofNode.stream().map(Replica::node).filter(condition).findFirst();
     }
 
-    private static boolean hasLostData(NodeStatus node) {
-        return node.refusal().contains(Diagnosis.ADD_AGAIN);
-    }
-
     /** A node that has lost only some groups is named in the findings of those. */
     private void examineData(List<Replica> ofNode) {
-        if (find(
-                        ofNode,
-                        node -> node.reachable()
-                                && !hasLostData(node)
-                                && !node.leaderId().isEmpty())
-                .isEmpty()) {
-            find(ofNode, node -> node.reachable() && hasLostData(node)).ifPresent(node -> lost.add(node.url()));
+        List<Replica> running = ofNode.stream().filter(replica -> replica.node.reachable()).toList();
+        if (running.stream().allMatch(replica -> replica.hasLostData || replica.node.leaderId().isEmpty())) {
+            running.stream().filter(Replica::hasLostData).forEach(replica -> lost.add(replica.node.url()));
         }
     }
 

@@ -35,6 +35,8 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
      * @param installing whether it receives a snapshot
      * @param lag the number of entries that it still needs; empty if unknown
      * @param waitsFor why a joining member does not vote yet; empty if unknown, and for other members
+     * @param refusalCode identifies the cause of {@code refusal} for programs, such as {@code wiped} for a member that has lost its
+     *     data; empty if nothing is refused, and from a node of release 1.2
      */
     public record Member(
             String id,
@@ -46,7 +48,13 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
             String refusal,
             boolean installing,
             OptionalLong lag,
-            String waitsFor) {
+            String waitsFor,
+            String refusalCode) {
+        private static final String WIPED = "wiped";
+
+        /** A node of release 1.2 sends no code, but these words in the same refusals. */
+        private static final String WIPED_IN_RELEASE_12 = "remove the member and add it again";
+
         public Member {
             Objects.requireNonNull(id, "id");
             Objects.requireNonNull(name, "name");
@@ -55,6 +63,22 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
             Objects.requireNonNull(refusal, "refusal");
             Objects.requireNonNull(lag, "lag");
             Objects.requireNonNull(waitsFor, "waitsFor");
+            Objects.requireNonNull(refusalCode, "refusalCode");
+        }
+
+        /** A member whose refusal has no code. */
+        public Member(
+                String id,
+                String name,
+                URI url,
+                String kind,
+                boolean leader,
+                boolean reachable,
+                String refusal,
+                boolean installing,
+                OptionalLong lag,
+                String waitsFor) {
+            this(id, name, url, kind, leader, reachable, refusal, installing, lag, waitsFor, "");
         }
 
         /** A member that waits for nothing. */
@@ -74,6 +98,11 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
         /** Returns whether it is a voter, and not about to leave. */
         public boolean isVoter() {
             return kind.equals("voter");
+        }
+
+        /** Returns whether it is refused because its data is lost or old. That lasts until it is removed. */
+        boolean hasLostData() {
+            return refusalCode.isEmpty() ? refusal.contains(WIPED_IN_RELEASE_12) : refusalCode.equals(WIPED);
         }
     }
 
@@ -105,7 +134,8 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
                 member.refusal(),
                 member.installing().orElse(false),
                 member.progress().stream().mapToLong(MemberInfo.Progress::lag).findAny(),
-                member.waitsFor());
+                member.waitsFor(),
+                member.refusalCode());
     }
 
     /** Finds a member by its id, else by its name. */

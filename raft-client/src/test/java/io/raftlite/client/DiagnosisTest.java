@@ -224,16 +224,25 @@ class DiagnosisTest {
                 .hasLineCount(1);
     }
 
+    private static String findingsOfRefusal(String code, String sentence) {
+        String refused = ABC.replace(
+                "\"id\":\"C\"", "\"refusal\":\"" + sentence + "\",\"refusalCode\":\"" + code + "\",\"id\":\"C\"");
+        return findings(
+                node("A", "leader", refused, ""), node("B", "follower", ABC, ""), node("C", "follower", ABC, ""));
+    }
+
     @Test
     void member_that_must_be_added_again_comes_with_the_calls_for_it() {
-        String refused = ABC.replace(
-                "\"id\":\"C\"", "\"refusal\":\"it forgot: remove the member and add it again\",\"id\":\"C\"");
-
-        assertThat(findings(
-                        node("A", "leader", refused, ""),
-                        node("B", "follower", ABC, ""),
-                        node("C", "follower", ABC, "")))
+        assertThat(findingsOfRefusal("wiped", "in any words"))
                 .contains("ClusterAdmin.remove(\"C\"), then ClusterAdmin.add(\"C\", URI.create(\"http://C:1\"))");
+    }
+
+    @Test
+    void the_words_of_a_refusal_count_only_if_it_has_no_code_as_in_release_12() {
+        String sentence = "it forgot: remove the member and add it again";
+
+        assertThat(findingsOfRefusal("", sentence)).contains("ClusterAdmin.remove(\"C\")");
+        assertThat(findingsOfRefusal("other-log", sentence)).doesNotContain("ClusterAdmin.remove");
     }
 
     @Test

@@ -394,7 +394,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 health.name(),
                 health.reachable(),
                 health.lastRefusal(),
-                peer.isUpgradeRefused());
+                peer.isUpgradeRefused(),
+                health.refusalCode());
     }
 
     /**

@@ -10,9 +10,21 @@ import java.net.URI;
  * @param reachable whether the last event was a message, not a failure
  * @param lastRefusal why it refuses our messages, or this node its responses, and what to fix; empty if they are accepted
  * @param upgradeRefused whether messages to it go as JSON although it has links, because something in between refuses the upgrade
+ * @param refusalCode identifies the cause of {@code lastRefusal} for programs, such as {@code wiped}; empty if nothing is refused
  */
 public record PeerStatus(
-        NodeId id, URI url, String name, boolean reachable, String lastRefusal, boolean upgradeRefused) {
+        NodeId id,
+        URI url,
+        String name,
+        boolean reachable,
+        String lastRefusal,
+        boolean upgradeRefused,
+        String refusalCode) {
+    /** Describes a peer whose refusal has no code. */
+    public PeerStatus(NodeId id, URI url, String name, boolean reachable, String lastRefusal, boolean upgradeRefused) {
+        this(id, url, name, reachable, lastRefusal, upgradeRefused, "");
+    }
+
     /** Describes a peer to which no upgrade is refused. */
     public PeerStatus(NodeId id, URI url, String name, boolean reachable, String lastRefusal) {
         this(id, url, name, reachable, lastRefusal, false);

@@ -258,6 +258,7 @@ class HttpTransportMembersTest {
                 .isEqualTo("member \"" + b.id() + "\" forgot entries that it had confirmed: it was started on an old"
                         + " copy of its data, or its disk lost writes: remove the member and add it again, or replace"
                         + " it");
+        assertThat(b.peer().refusalCode()).isEqualTo("wiped");
         assertThat(a.received).isEmpty();
     }
 

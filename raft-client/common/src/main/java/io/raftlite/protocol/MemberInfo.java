@@ -8,6 +8,7 @@ import java.util.OptionalLong;
  *
  * @param kind {@code voter}, {@code learner}, {@code joining} or {@code leaving}
  * @param refusal why messages to or from it are refused
+ * @param refusalCode identifies that cause for programs; empty before release 1.3
  * @param upgradeRefused whether a proxy before it refuses to upgrade connections to links
  * @param installing whether it receives a snapshot
  * @param waitsFor why a joining member does not vote yet
@@ -21,6 +22,7 @@ public record MemberInfo(
         boolean leader,
         boolean reachable,
         @Omitted String refusal,
+        @Omitted String refusalCode,
         @Omitted boolean upgradeRefused,
         Optional<Progress> progress,
         @Omitted OptionalLong appliedIndex,

@@ -127,6 +127,7 @@ public final class MembershipView implements ResponseContext {
                 member.id().equals(status.leader()),
                 self || (connection != null && connection.reachable()),
                 connection == null ? "" : connection.lastRefusal(),
+                connection == null ? "" : connection.refusalCode(),
                 connection != null && connection.upgradeRefused(),
                 self
                         ? progress(status, status.durableIndex(), 0)

@@ -74,7 +74,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
     }
 
     /**
-     * Refuses a member with another incarnation than {@code bound}, the one in the configuration. Released clients search
+     * Refuses a member with another incarnation than {@code bound}, the one in the configuration. Clients of release 1.2 search
      * this hint, and that of {@link #lostEntries}, for "remove the member and add it again", so those words must stay.
      */
     public static Refusal wiped(NodeId id, long bound, long other) {

@@ -1,6 +1,7 @@
 package io.raftlite.http.peer;
 
 import io.raftlite.NodeId;
+import io.raftlite.http.codec.Quote;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
 import io.raftlite.http.link.Failure;
@@ -19,12 +20,13 @@ public final class PeerHealth {
     private static final Logger logger = LoggerFactory.getLogger(PeerHealth.class);
     private static final long REPEAT_NANOS = 30_000_000_000L;
     private static final int MAX_CAUSES = 16;
+    private static final int MAX_CODE_LENGTH = 64;
 
     /** Reachability that has not changed for this long counts as steady, not as flapping. */
     private static final long STEADY_NANOS = 5_000_000_000L;
 
     /** What is known at one moment. */
-    public record Report(URI url, String name, boolean reachable, String lastRefusal) {}
+    public record Report(URI url, String name, boolean reachable, String lastRefusal, String refusalCode) {}
 
     private enum Reachability {
         UNKNOWN,
@@ -44,8 +46,8 @@ public final class PeerHealth {
     private boolean isConnected;
     private long seenNanos;
     private String name = "";
-    private String lastRefusal = "";
-    private String requestRefused = "";
+    private @Nullable Refusal lastRefusal;
+    private @Nullable Refusal requestRefused;
     private @Nullable Long requestRefusedNanos;
     private long run = WireHeaders.NO_RUN;
     private boolean isHeard;
@@ -59,8 +61,13 @@ public final class PeerHealth {
     }
 
     public synchronized Report report() {
+        Refusal refusal = lastRefusal == null ? requestRefused : lastRefusal;
         return new Report(
-                url, name, reach == Reachability.REACHABLE, lastRefusal.isEmpty() ? requestRefused : lastRefusal);
+                url,
+                name,
+                reach == Reachability.REACHABLE,
+                refusal == null ? "" : refusal.message(),
+                refusal == null ? "" : Quote.plain(refusal.code(), MAX_CODE_LENGTH));
     }
 
     /** Sets the peer's new address; what was known about the old one is forgotten. */
@@ -70,7 +77,7 @@ public final class PeerHealth {
         reach = Reachability.UNKNOWN;
         logged = Reachability.UNKNOWN;
         isConnected = false;
-        lastRefusal = "";
+        lastRefusal = null;
         warnedNanos.clear();
     }
 
@@ -100,7 +107,7 @@ public final class PeerHealth {
         if (!headers.name().isEmpty()) {
             name = headers.name();
         }
-        requestRefused = "";
+        requestRefused = null;
         isHeard = true;
         boolean isRestart = run != WireHeaders.NO_RUN && headers.run() != WireHeaders.NO_RUN && headers.run() != run;
         if (headers.run() != WireHeaders.NO_RUN) {
@@ -112,7 +119,7 @@ public final class PeerHealth {
     /** Records that the peer accepted a message of ours. */
     synchronized void accepted(long now) {
         markReachable(now);
-        lastRefusal = "";
+        lastRefusal = null;
         warnedNanos.clear();
     }
 
@@ -157,16 +164,16 @@ public final class PeerHealth {
 
     /** Records that a request of the peer was refused here; warns once in a while. */
     synchronized void requestRefused(Refusal refusal, long now) {
-        requestRefused = refusal.message();
-        if (lastRefusal.isEmpty() && (requestRefusedNanos == null || now - requestRefusedNanos >= REPEAT_NANOS)) {
+        requestRefused = refusal;
+        if (lastRefusal == null && (requestRefusedNanos == null || now - requestRefusedNanos >= REPEAT_NANOS)) {
             requestRefusedNanos = now;
-            log(Level.WARN, "{} refuses peer={} url={} reason=\"{}\"", self, label(), url, requestRefused);
+            log(Level.WARN, "{} refuses peer={} url={} reason=\"{}\"", self, label(), url, refusal.message());
         }
     }
 
     private void warn(String event, Refusal refusal, long now) {
         markReachable(now);
-        lastRefusal = refusal.message();
+        lastRefusal = refusal;
         Long warned = warnedNanos.get(refusal.code());
         if (warned != null && now - warned < REPEAT_NANOS) {
             return;
@@ -183,7 +190,7 @@ public final class PeerHealth {
                 label(),
                 url,
                 refusal.status(),
-                lastRefusal);
+                refusal.message());
     }
 
     /** Records a failure, and returns whether it shows that the connection to the peer has just ended. */
