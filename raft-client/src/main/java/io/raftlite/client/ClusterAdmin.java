@@ -204,7 +204,7 @@ public final class ClusterAdmin {
         Examination examination = new StatusCollector(cluster).examine();
         try {
             return examination.status().needsGroup()
-                    ? GroupsExamination.of(examination, listGroups(), groups)
+                    ? GroupsExamination.of(examination, new GroupRequests(cluster).listWithOverview(), groups)
                     : examination;
         } catch (RaftClientException unlisted) {
             // The advice of this examination names the commands that list the groups, and those say what has failed.

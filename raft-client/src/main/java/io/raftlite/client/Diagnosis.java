@@ -6,6 +6,7 @@ import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -182,9 +183,8 @@ final class Diagnosis {
                 .filter(node -> node.isHalted() || (!node.reachable() && !node.isVouchedFor()))
                 .toList();
         List<NodeStatus> full = voters.stream().filter(NodeStatus::diskFull).toList();
-        List<NodeStatus> refused = voters.stream()
-                .filter(node -> hasLostData(node, members))
-                .toList();
+        List<NodeStatus> refused =
+                voters.stream().filter(node -> hasLostData(node, members)).toList();
         List<NodeStatus> halted = voters.stream().filter(NodeStatus::isHalted).toList();
         int quorum = voters.size() / 2 + 1;
         int responding = voters.size() - down.size();
@@ -478,6 +478,7 @@ final class Diagnosis {
                     change.remove(id));
         } else if (member.kind().equals("learner")
                 && !isStandby(id)
+                && !isCatalogWithEnoughVoters()
                 // A learner that does not respond may be a standby, and could not vote anyway.
                 && status.nodes().stream().anyMatch(node -> node.id().equals(id) && node.reachable())
                 && groupContext.filter(GroupContext::isMoving).isEmpty()) {
@@ -488,11 +489,27 @@ final class Diagnosis {
         }
     }
 
+    /** A node hosts groups without a vote in the catalog, so the learners of a large cluster are intended. */
+    private boolean isCatalogWithEnoughVoters() {
+        return change.group().equals(Groups.CATALOG)
+                && members.stream().filter(Member::isVoter).count() >= PlacementAdvice.ENOUGH_VOTERS;
+    }
+
     private boolean isStandby(String id) {
         return groupContext.filter(all -> all.standbys.contains(id)).isPresent()
                 || reports.stream()
                         .anyMatch(report ->
                                 report.id().equals(id) && report.response().standby());
+    }
+
+    private String join(Member contact) {
+        StatusResponse status = reports.stream()
+                .filter(report -> report.id().equals(contact.id()))
+                .map(StatusReport::response)
+                .findFirst()
+                .orElse(StatusResponse.NONE);
+        String zone = status.zone().isEmpty() ? "" : MemberAdvice.ANY_ZONE;
+        return MemberAdvice.join(contact.url(), status.security(), /* hasGroups= */ false, zone);
     }
 
     private static String failures(long evenVoters) {
@@ -516,8 +533,7 @@ final class Diagnosis {
                     "one member is left since the recovery: if its disk fails, everything is lost",
                     groupContext
                             .map(GroupContext::growth)
-                            .orElse(Advice.of("add two new ones: "
-                                    + MemberAdvice.join(members.get(0).url(), ""))));
+                            .orElseGet(() -> Advice.of("add two new ones: " + join(members.get(0)))));
         }
         if (voters > 0 && voters % 2 == 0 && !isJoint) {
             // Only two voters are a problem: four tolerate as many failures as three.

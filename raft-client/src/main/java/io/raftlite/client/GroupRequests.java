@@ -47,7 +47,19 @@ record GroupRequests(ClientContext cluster) {
         Set<URI> named = new HashSet<>();
         Map<URI, GroupsResponse> lists = listAtAllNodes(named);
         named.removeAll(lists.keySet());
-        return combine(lists, named.stream().sorted().toList());
+        return combine(lists, newestCatalog(lists), named);
+    }
+
+    /** The groups and the overview, from the same responses. */
+    record Listing(Groups groups, OverviewResponse overview) {}
+
+    /** Asks each node once for both, because each round waits for the nodes that do not respond. */
+    Listing listWithOverview() {
+        Set<URI> named = new HashSet<>();
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS);
+        named.removeAll(lists.keySet());
+        Optional<CatalogResponse> catalog = newestCatalog(lists);
+        return new Listing(combine(lists, catalog, named), Overview.of(catalog, lists.values()));
     }
 
     /** Returns the port of the node with this id or name, if it responds. */
@@ -154,7 +166,8 @@ record GroupRequests(ClientContext cluster) {
         }
     }
 
-    private Groups combine(Map<URI, GroupsResponse> lists, List<URI> unreachable) {
+    private Groups combine(Map<URI, GroupsResponse> lists, Optional<CatalogResponse> newest, Set<URI> silent) {
+        List<URI> unreachable = silent.stream().sorted().toList();
         Map<String, Group> groups = running(lists);
         // A node may have responded at two addresses.
         List<Groups.Leftover> orphans = lists.values().stream()
@@ -163,7 +176,6 @@ record GroupRequests(ClientContext cluster) {
                         .map(group -> new Groups.Leftover(group.name(), list.name())))
                 .distinct()
                 .toList();
-        Optional<CatalogResponse> newest = newestCatalog(lists);
         if (newest.isEmpty()) {
             return new Groups(List.copyOf(groups.values()), List.of(), orphans, unreachable);
         }

@@ -1,10 +1,12 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.GroupRequests.Listing;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.StatusCollector.Survey;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ final class GroupsExamination {
     private record Replica(NodeStatus node, ClusterStatus group, boolean hasLostData) {}
 
     private final Groups groups;
+    private final OverviewResponse overview;
     private final Map<Group, Survey> surveys;
     private final Map<URI, List<Replica>> replicas = new TreeMap<>();
     /** One report of each node that has responded; one of a slow group, if it has any. */
@@ -45,13 +48,17 @@ final class GroupsExamination {
 
     private final List<Finding> findings = new ArrayList<>();
 
-    private GroupsExamination(Groups groups, Map<Group, Survey> surveys) {
-        this.groups = groups;
+    private GroupsExamination(Listing listing, Map<Group, Survey> surveys) {
+        this.groups = listing.groups();
+        this.overview = listing.overview();
         this.surveys = surveys;
         for (Survey survey : surveys.values()) {
             survey.status().unremoved().stream().map(NodeStatus::ofNode).forEach(node -> replicas.computeIfAbsent(
                             node.url(), url -> new ArrayList<>())
-                    .add(new Replica(node, survey.status(), Diagnosis.hasLostData(node, survey.aggregator().members()))));
+                    .add(new Replica(
+                            node,
+                            survey.status(),
+                            Diagnosis.hasLostData(node, survey.aggregator().members()))));
             survey.aggregator().reports().stream()
                     .filter(StatusReport::isReachable)
                     .map(StatusReport::ofNode)
@@ -66,9 +73,9 @@ final class GroupsExamination {
      * @param ofPorts the examination without a group, which the nodes have refused
      * @param survey asks the members of a group
      */
-    static Examination of(Examination ofPorts, Groups groups, Function<String, CompletableFuture<Survey>> survey) {
+    static Examination of(Examination ofPorts, Listing listing, Function<String, CompletableFuture<Survey>> survey) {
         Map<Group, Survey> surveys = new LinkedHashMap<>();
-        List<Group> all = groups.all();
+        List<Group> all = listing.groups().all();
         for (int first = 0; first < all.size(); first += AT_A_TIME) {
             Map<Group, CompletableFuture<Survey>> asked = new LinkedHashMap<>();
             for (Group group : all.subList(first, Math.min(first + AT_A_TIME, all.size()))) {
@@ -76,7 +83,7 @@ final class GroupsExamination {
             }
             asked.forEach((group, result) -> surveys.put(group, ClientContext.await(result)));
         }
-        GroupsExamination examination = new GroupsExamination(groups, surveys);
+        GroupsExamination examination = new GroupsExamination(listing, surveys);
         return new Examination(
                 ofPorts.status(),
                 surveys.isEmpty() ? ofPorts.asked() : examination.replicas.size(),
@@ -90,6 +97,7 @@ final class GroupsExamination {
         replicas.values().forEach(this::examineData);
         replicas.values().forEach(this::examineNode);
         examineGroups();
+        findings.addAll(ZoneFindings.of(overview, newNode("")));
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
         standbys().forEach(this::examineStandby);
         examineLeftovers();
@@ -108,8 +116,11 @@ final class GroupsExamination {
 
     /** A node that has lost only some groups is named in the findings of those. */
     private void examineData(List<Replica> ofNode) {
-        List<Replica> running = ofNode.stream().filter(replica -> replica.node.reachable()).toList();
-        if (running.stream().allMatch(replica -> replica.hasLostData || replica.node.leaderId().isEmpty())) {
+        List<Replica> running =
+                ofNode.stream().filter(replica -> replica.node.reachable()).toList();
+        if (running.stream()
+                .allMatch(replica ->
+                        replica.hasLostData || replica.node.leaderId().isEmpty())) {
             running.stream().filter(Replica::hasLostData).forEach(replica -> lost.add(replica.node.url()));
         }
     }
@@ -174,11 +185,16 @@ final class GroupsExamination {
         return groups.all().stream().filter(Group::isCatalog).findFirst();
     }
 
-    private String newNode() {
+    /** @param zone empty to leave the choice to the operator, if the nodes have zones */
+    private String newNode(String zone) {
+        boolean hasZones =
+                overview.nodes().stream().anyMatch(node -> !node.zone().isEmpty());
+        String named = zone.isEmpty() && hasZones ? MemberAdvice.ANY_ZONE : zone;
         return survivors().stream()
                 .findFirst()
                 .filter(contact -> catalog().isPresent())
-                .map(contact -> "start a new node: " + MemberAdvice.join(contact.url(), "--groups "))
+                .map(contact -> "start a new node: "
+                        + MemberAdvice.join(contact.url(), contact.response().security(), /* hasGroups= */ true, named))
                 .orElse("start your program on a new node, with NodeConfig.joining");
     }
 
@@ -207,11 +223,14 @@ final class GroupsExamination {
                     new MemberAdvice("").remove(node.id()),
                     "; then start a new standby");
         }
-        return Advice.of(
-                newNode(),
-                "; then replace it in all groups: ",
-                new MemberAdvice("").replace(node.id()),
-                new Advice(", with the client of each", ""));
+        String zone = overview.node(node.id()).map(OverviewResponse.Node::zone).orElse("");
+        return new PlacementAdvice(overview, lostIds())
+                .removal(node.id())
+                .orElseGet(() -> Advice.of(
+                        newNode(zone),
+                        "; then replace it in all groups: ",
+                        new MemberAdvice("").replace(node.id()),
+                        new Advice(", with the client of each", "")));
     }
 
     private List<String> lostIds() {
@@ -227,7 +246,7 @@ final class GroupsExamination {
         record Fault(boolean isProblem, String what) {}
         Map<Fault, Map<Group, Advice>> faults = new LinkedHashMap<>();
         List<String> lostIds = lostIds();
-        Advice growth = Advice.of(newNode());
+        Advice growth = Advice.of(newNode(""));
         surveys.forEach((group, survey) -> {
             Diagnosis.GroupContext many = new Diagnosis.GroupContext(
                     group.name(),
@@ -241,7 +260,7 @@ final class GroupsExamination {
                         .put(group, finding.both());
             }
         });
-        VoterPlacement placement = new VoterPlacement(groups.all(), lost);
+        PlacementAdvice placement = new PlacementAdvice(overview, lostIds);
         faults.forEach((fault, advice) -> findings.add(Finding.of(
                 fault.isProblem,
                 "in " + listed(advice.keySet().stream().map(Group::name).toList()) + ": " + fault.what,
@@ -249,15 +268,18 @@ final class GroupsExamination {
     }
 
     /** Joins the advice for the groups with one fault. A group needs no new node for its {@code growth} if a running one can take it. */
-    private static Advice combined(Map<Group, Advice> advice, Advice growth, VoterPlacement placement) {
+    private static Advice combined(Map<Group, Advice> advice, Advice growth, PlacementAdvice placement) {
         Map<Group, Advice> others = new LinkedHashMap<>(advice);
-        List<Group> placed = advice.keySet().stream()
-                .filter(group -> growth.equals(advice.get(group)) && placement.canPlace(group))
-                .toList();
-        placed.forEach(others::remove);
+        Map<String, List<String>> voters = new LinkedHashMap<>();
+        advice.forEach((group, own) -> {
+            List<String> chosen = growth.equals(own) ? placement.chooseVoters(group) : List.of();
+            if (!chosen.isEmpty()) {
+                voters.put(group.name(), chosen);
+                others.remove(group);
+            }
+        });
         return Stream.concat(
-                        others.values().stream().limit(NAMED_GROUPS).distinct(),
-                        placed.isEmpty() ? Stream.empty() : Stream.of(placement.place(placed)))
+                        others.values().stream().limit(NAMED_GROUPS).distinct(), placement.additions(voters).stream())
                 .reduce((one, other) -> Advice.of(one, "; ", other))
                 .orElseThrow();
     }
@@ -303,7 +325,8 @@ final class GroupsExamination {
         }
     }
 
-    private static String listed(List<String> groups) {
+    /** Names the first few groups, and counts the others. */
+    static String listed(List<String> groups) {
         String first = String.join(", ", groups.subList(0, Math.min(groups.size(), NAMED_GROUPS)));
         return groups.size() > NAMED_GROUPS ? first + " and " + (groups.size() - NAMED_GROUPS) + " more" : first;
     }

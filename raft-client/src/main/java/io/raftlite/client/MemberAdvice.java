@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -12,13 +13,27 @@ import java.util.stream.Collectors;
  * @param group the group to which the commands apply; empty for a cluster without groups, and for all groups
  */
 record MemberAdvice(String group) {
-    /** Returns the command that starts a new node; on another machine it must say how the others reach it. */
-    static String join(URI member, String flags) {
+    /** The placeholder for a zone that the operator chooses. */
+    static final String ANY_ZONE = "ZONE";
+
+    /**
+     * Returns the command that starts a new node. On another machine it must say how the others reach it. The files of TLS and
+     * tokens are placeholders, because a node does not report its paths.
+     *
+     * @param member the node to join
+     * @param security the protection of that node, which the new one needs too
+     * @param zone that of the new node, or {@link #ANY_ZONE}; empty for none
+     */
+    static String join(URI member, StatusResponse.Security security, boolean hasGroups, String zone) {
         String host = member.getHost();
         boolean isHere = host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
-        return "raft-node " + flags + "--id NEW-ID "
+        return "raft-node " + (hasGroups ? "--groups " : "")
+                + (zone.isEmpty() ? "" : "--zone " + DisplayText.shellQuoted(zone) + " ")
+                + "--id NEW-ID "
                 + (isHere ? "--port PORT" : "--advertise " + member.getScheme() + "://HOST:PORT --port PORT")
-                + " --join " + DisplayText.shellQuoted(member.toString());
+                + " --join " + DisplayText.shellQuoted(member.toString())
+                + (security.tls() ? " --tls-cert CERT-FILE --tls-key KEY-FILE --tls-ca CA-FILE" : "")
+                + (security.tokens() ? " --tokens TOKENS-FILE" : "");
     }
 
     /** Returns how to continue without some nodes. It concerns all groups. */
@@ -82,6 +97,10 @@ record MemberAdvice(String group) {
 
     Advice promote(String id) {
         return advice("promote(\"" + id + "\")", " promote " + DisplayText.shellQuoted(id));
+    }
+
+    Advice demote(String id) {
+        return advice("demote(\"" + id + "\")", " demote " + DisplayText.shellQuoted(id));
     }
 
     private Advice advice(String call, String words) {

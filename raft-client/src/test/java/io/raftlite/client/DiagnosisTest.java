@@ -425,6 +425,35 @@ class DiagnosisTest {
                 .hasLineCount(1);
     }
 
+    @Test
+    void a_new_node_gets_the_flags_for_the_zones_and_the_protection_of_its_contact() {
+        String more = ",\"recoveries\":1,\"zone\":\"one\",\"security\":{\"tls\":true,\"tokens\":true}";
+
+        assertThat(findings(node("A", "leader", member("A", "voter"), more)))
+                .contains("raft-node --zone ZONE --id NEW-ID ")
+                .contains(" --tls-cert CERT-FILE --tls-key KEY-FILE --tls-ca CA-FILE --tokens TOKENS-FILE\n");
+    }
+
+    @Test
+    void a_learner_of_the_catalog_is_intended_beside_three_voters() {
+        assertThat(findingsOfLearner("_catalog", ABC)).isEmpty();
+        assertThat(findingsOfLearner("_catalog", member("A", "voter"))).contains("is a learner");
+        assertThat(findingsOfLearner("orders", ABC)).contains("is a learner");
+    }
+
+    private static String findingsOfLearner(String group, String voters) {
+        String members = (voters + "," + member("D", "learner")).replace(":1", ":1/groups/" + group);
+        return findings(Stream.of("A", "B", "C", "D")
+                .filter(id -> members.contains("\"" + id + "\""))
+                .map(id -> StatusReport.of(
+                        URI.create("http://" + id + ":1/groups/" + group),
+                        Json.object("""
+                            {"id":"%s","role":"%s","leader":{"id":"A"},"members":[%s]}\
+                            """.formatted(id, id.equals("A") ? "leader" : "follower", members))
+                                .orElseThrow()))
+                .toArray(StatusReport[]::new));
+    }
+
     /** The members from before the recovery are the majority, and may even have a leader. */
     @Test
     void members_that_return_with_the_data_from_before_a_recovery_are_to_be_stopped() {

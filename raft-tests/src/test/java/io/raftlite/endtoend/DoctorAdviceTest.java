@@ -29,14 +29,19 @@ class DoctorAdviceTest {
     private String newId = "";
 
     @BeforeEach
-    void start() throws Exception {
-        cluster = new RealCluster(directory, 3, "--groups");
+    void found() throws Exception {
+        cluster = new RealCluster(directory, 3);
         cluster.useIds();
-        cluster.startAll();
+        cluster.names().forEach(this::start);
         run("health --wait --all");
         run("groups create orders");
         run("--group orders set x 1");
         run("health --wait --all");
+    }
+
+    private void start(String node) {
+        cluster.options("--groups", "--zone", "zone-" + node);
+        cluster.start(node);
     }
 
     @AfterEach
@@ -48,7 +53,7 @@ class DoctorAdviceTest {
     }
 
     private String run(String words) throws InterruptedException {
-        RunningProcess client = cluster.client((words + " --yes").split(" "));
+        RunningProcess client = cluster.client((words.replace(" --yes", "") + " --yes").split(" "));
         assertThat(client.exitCode()).as(words + ": " + client.text()).isZero();
         return client.text();
     }
@@ -85,6 +90,7 @@ class DoctorAdviceTest {
         return newId.isEmpty()
                 ? words
                 : words.replace("NEW-ID", newId)
+                        .replace("ZONE", "zone-" + newId)
                         .replace("NEW-URL", cluster.url(newId))
                         .replace("PORT", String.valueOf(cluster.port(newId)));
     }
@@ -108,13 +114,35 @@ class DoctorAdviceTest {
         cluster.process("C").kill();
         doctor("problem: C (" + cluster.url("C") + ") does not respond", 1);
         cluster.wipe("C");
-        cluster.start("C");
+        start("C");
 
         String advice = doctor("has lost its data", 1);
         cluster.process("C").kill();
+        assertThat(advice).contains("raft-node --groups --zone zone-C ");
         followAdvice(advice);
 
         assertHealthy();
+    }
+
+    @Test
+    void voters_are_spread_over_the_zones_and_the_others_take_over_from_a_lost_node() throws Exception {
+        cluster.options("--groups", "--zone", "zone-A");
+        cluster.join("D", "A");
+        doctor("in _catalog: the zone zone-A has 2 of 4 voters", 1);
+        run("groups create carts --on A,B,D");
+
+        followAdvice(withoutRemarks(doctor("in carts: the zone zone-A has 2 of 3 voters", 2)));
+        assertThat(doctor("healthy: 4 nodes", 0)).doesNotContain("is a learner");
+        cluster.process("A").kill();
+        String advice = withoutRemarks(doctor("raft-client members remove A", 1));
+        followAdvice(advice);
+
+        assertThat(advice).contains("members promote D").doesNotContain("raft-node");
+        assertHealthy();
+    }
+
+    private static String withoutRemarks(String findings) {
+        return findings.replaceAll("(?s)\nremark: .*", "");
     }
 
     @Test
@@ -124,7 +152,7 @@ class DoctorAdviceTest {
 
         followAdvice(doctor("in orders, _catalog: the quorum is lost", 3));
         cluster.process("A").terminate();
-        cluster.start("A");
+        start("A");
         followAdvice(doctor("in orders, _catalog: one member is left", 1));
         // The catalog has the new node, which the group does not have yet. The advice adds it, and starts a third node.
         followAdvice(doctor("in _catalog: 2 voters", 2));
@@ -142,13 +170,13 @@ class DoctorAdviceTest {
         copy(data, directory.resolve("copy"));
         run("groups delete old");
         doctor("remark: C has a leftover of old", 1);
-        cluster.start("C");
+        start("C");
         cluster.await("C deletes its data", () -> !Files.exists(data));
         assertHealthy();
 
         cluster.process("C").terminate();
         copy(directory.resolve("copy"), data);
-        cluster.start("C");
+        start("C");
         String advice = doctor("C runs a leftover of old", 1);
         assertThat(cluster.client("groups", "prune", "orders", "C", "--yes").text())
                 .contains("C is a member");

@@ -1,0 +1,174 @@
+package io.raftlite.client;
+
+import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.DisplayText;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Group;
+import io.raftlite.protocol.OverviewResponse.Node;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the groups that the failure of one zone would stop, because it has at least half of their voters. A node without a zone is a
+ * zone of its own. A group with fewer than three voters is left out: it does not even tolerate the failure of a node.
+ */
+final class ZoneFindings {
+    /** With fewer zones, one always has half of the voters. */
+    private static final int ENOUGH_ZONES = 3;
+
+    private static final Advice REBALANCE =
+            new Advice("ClusterAdmin.moveGroups with planRebalance()", "raft-client groups rebalance --yes");
+
+    private final Map<String, Node> nodes = new HashMap<>();
+
+    /** The nodes that may get a vote. Without a catalog, that is any node whose program starts the group. */
+    private final List<Node> hosts;
+
+    private final String newNode;
+
+    private ZoneFindings(OverviewResponse cluster, String newNode) {
+        cluster.nodes().forEach(node -> nodes.put(node.id(), node));
+        boolean hasCatalog = cluster.nodes().stream().anyMatch(Node::host);
+        this.hosts = cluster.nodes().stream()
+                .filter(node -> node.host() || !hasCatalog)
+                .toList();
+        this.newNode = newNode;
+    }
+
+    /** @param newNode says how to start another node */
+    static List<Finding> of(OverviewResponse cluster, String newNode) {
+        return new ZoneFindings(cluster, newNode).examine(cluster.groups());
+    }
+
+    private List<Finding> examine(List<Group> groups) {
+        List<Group> exposed = groups.stream()
+                .filter(group -> voters(group).size() >= PlacementAdvice.ENOUGH_VOTERS)
+                .filter(group -> !criticalZone(voters(group)).isEmpty())
+                .toList();
+        int zones = byZone(hosts).size();
+        if (zones < ENOUGH_ZONES && !exposed.isEmpty()) {
+            // The operator may have no more zones, so this must not keep the cluster from being healthy.
+            return List.of(new Finding(
+                    false,
+                    "the nodes are in only " + DisplayText.count(zones, "zone") + ", so the failure of one zone stops "
+                            + GroupsExamination.listed(
+                                    exposed.stream().map(Group::name).toList()),
+                    "to tolerate that, use three zones; in each further zone, " + newNode));
+        }
+        record Fault(String what, Advice advice) {}
+        Map<Fault, List<String>> faults = new LinkedHashMap<>();
+        for (Group group : exposed) {
+            List<Node> voters = voters(group);
+            List<Node> critical = criticalZone(voters);
+            String what = "the zone " + critical.get(0).zone() + " has " + critical.size() + " of " + voters.size()
+                    + " voters, so the quorum is lost if it fails";
+            faults.computeIfAbsent(new Fault(what, advice(group, voters)), first -> new ArrayList<>())
+                    .add(group.name());
+        }
+        return faults.entrySet().stream()
+                .map(fault -> Finding.of(
+                        true,
+                        "in " + GroupsExamination.listed(fault.getValue()) + ": " + fault.getKey().what,
+                        fault.getKey().advice))
+                .toList();
+    }
+
+    /** A move in progress counts as done, as for the planner. */
+    private List<Node> voters(Group group) {
+        Stream<String> staying = group.voters().stream()
+                .filter(id ->
+                        group.move().filter(move -> move.from().equals(id)).isEmpty());
+        return Stream.concat(staying, group.move().map(OverviewResponse.Move::to).stream())
+                .distinct()
+                .flatMap(id -> Stream.ofNullable(nodes.get(id)))
+                .toList();
+    }
+
+    /** A zone has no space in its name, so the made-up zone of a node without one equals no other. */
+    private static String zone(Node node) {
+        return node.zone().isEmpty() ? "of " + node.id() : node.zone();
+    }
+
+    private static Map<String, List<Node>> byZone(List<Node> nodes) {
+        return nodes.stream().collect(Collectors.groupingBy(ZoneFindings::zone, TreeMap::new, Collectors.toList()));
+    }
+
+    /** Returns the voters of a zone without which the others have no quorum; none if there is no such zone. */
+    private static List<Node> criticalZone(List<Node> voters) {
+        return byZone(voters).values().stream()
+                .filter(zone -> 2 * zone.size() >= voters.size())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private Advice advice(Group group, List<Node> voters) {
+        if (group.name().equals(Groups.CATALOG)) {
+            return spreadCatalog(voters).orElse(Advice.of("start the nodes that are down; then: ", Advice.EXAMINE));
+        }
+        if (!group.isCreated()) {
+            return Advice.of(
+                    "let your program start the group on a node in another zone; then give it the vote of one in this zone: ",
+                    new MemberAdvice("GROUP").replace("OLD-ID"));
+        }
+        if (canSpread(group.kind(), voters.size())) {
+            boolean isAnyDown = hosts.stream().anyMatch(node -> !node.up());
+            return Advice.of(isAnyDown ? "when all nodes run, " : "", "spread the voters: ", REBALANCE);
+        }
+        return Advice.of(
+                "the other zones have too few nodes for that many voters, so take a voter out of this zone: ",
+                new MemberAdvice("GROUP").remove("ID"),
+                "; or, in another zone, ",
+                newNode,
+                "; then ",
+                REBALANCE);
+    }
+
+    /** Returns whether the nodes can take this many voters with less than half of them in each zone. */
+    private boolean canSpread(String kind, int voters) {
+        List<Node> capable = hosts.stream()
+                .filter(node -> node.kinds().isEmpty() || node.kinds().contains(kind))
+                .toList();
+        int capacity = byZone(capable).values().stream()
+                .mapToInt(zone -> Math.min(zone.size(), (voters - 1) / 2))
+                .sum();
+        return capacity >= voters;
+    }
+
+    /**
+     * Returns the commands that leave less than half of the catalog's voters in each zone. Every node is a member, so votes change
+     * instead of replicas. The promotions come first, so there are never fewer than three voters.
+     */
+    private Optional<Advice> spreadCatalog(List<Node> current) {
+        MemberAdvice change = new MemberAdvice(Groups.CATALOG);
+        List<Node> voters = new ArrayList<>(current);
+        List<Advice> commands = new ArrayList<>();
+        for (Node host : hosts) {
+            if (host.up() && !criticalZone(voters).isEmpty() && !byZone(voters).containsKey(zone(host))) {
+                voters.add(host);
+                commands.add(change.promote(host.id()));
+            }
+        }
+        if (byZone(voters).size() < ENOUGH_ZONES) {
+            return Optional.empty();
+        }
+        for (List<Node> zone = criticalZone(voters); !zone.isEmpty(); zone = criticalZone(voters)) {
+            Node demoted = zone.stream()
+                    .min(Comparator.comparing(Node::up).thenComparing(Node::id, Comparator.reverseOrder()))
+                    .orElseThrow();
+            voters.remove(demoted);
+            commands.add(change.demote(demoted.id()));
+        }
+        return commands.stream()
+                .reduce((one, other) -> Advice.of(one, "; ", other))
+                .map(all -> Advice.of("spread the votes, which nodes do not need to host groups: ", all));
+    }
+}
