@@ -1,4 +1,6 @@
 # Alerts for the metrics of raft-node, which docs/metrics.md explains. "page" needs somebody now, "ticket" within days.
+# On nodes with groups, names end with "/GROUP". Alerts about a node cut that off, so that they fire once.
+# The name of a cluster may have a slash of its own, so they join both names in "member", and cut only if both end that way.
 groups:
   - name: raft
     rules:
@@ -13,8 +15,14 @@ groups:
 
       - alert: RaftAllNodesDown
         expr: |
-          count by (cluster) (present_over_time(raft_has_leader[1d]))
-            unless on (cluster) count by (cluster) (raft_has_leader)
+          count by (cluster) (label_replace(label_join(
+            present_over_time(raft_has_leader[1d]),
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"))
+          unless on (cluster) label_replace(label_join(
+            raft_has_leader,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+")
         for: 1m
         labels:
           severity: page
@@ -22,8 +30,36 @@ groups:
           summary: "No node of the cluster {{ $labels.cluster }} answers Prometheus"
           description: "Start the nodes. If they run, look at their network and at the token of Prometheus. If the cluster was removed for good, silence this for a day."
 
+      # The leader of the catalog lists the groups that should run. In a cluster without that list,
+      # they are those of the last day, as long as some other group runs.
+      - alert: RaftGroupDown
+        expr: |
+          count by (cluster) (
+            label_replace(label_join(raft_group_listed, "member", ";", "cluster", "group"),
+              "cluster", "$1/$2", "member", "(.+)/_catalog;(.+)")
+            or (
+              label_replace(present_over_time(raft_has_leader{node=~".*[^/]/[a-z0-9_-]+"}[1d]),
+                "parent", "$1", "cluster", "(.+)/[a-z0-9_-]+")
+              and on (parent) label_replace(raft_has_leader{node=~".*[^/]/[a-z0-9_-]+"},
+                "parent", "$1", "cluster", "(.+)/[a-z0-9_-]+")
+              unless on (parent) label_replace(present_over_time(raft_group_listed{group="_catalog"}[1d]),
+                "parent", "$1", "cluster", "(.+)/_catalog")
+            )
+          ) unless on (cluster) raft_has_leader
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "No node that answers Prometheus runs the group {{ $labels.cluster }}"
+          description: "Start its nodes; 'raft-client doctor' says what is wrong. If the group was removed for good from a cluster without a catalog, silence this for a day."
+
       - alert: RaftDiskFull
-        expr: raft_disk_full == 1
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            raft_disk_full == 1,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 1m
         labels:
           severity: page
@@ -32,7 +68,12 @@ groups:
           description: "Its writes wait until there is room. A leader refuses commands meanwhile."
 
       - alert: RaftStoreFull
-        expr: raft_store_bytes / raft_store_limit_bytes > 0.9
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            raft_store_bytes / raft_store_limit_bytes > 0.9,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 10m
         labels:
           severity: page
@@ -86,9 +127,13 @@ groups:
 
       - alert: RaftPeerLags
         expr: |
-          min by (cluster, peer) (
-            min_over_time(raft_peer_lag_entries[10m]) and on (cluster, node, peer) raft_peer_reachable == 1
-          ) > 10000
+          max without (member) (label_replace(label_replace(label_join(
+            min by (cluster, peer) (
+              min_over_time(raft_peer_lag_entries[10m]) and on (cluster, node, peer) raft_peer_reachable == 1
+            ) > 10000,
+            "member", ";", "peer", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "peer", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 5m
         labels:
           severity: ticket
@@ -99,9 +144,13 @@ groups:
       # It lacks more entries than the last five minutes have brought, so it lacks an older one.
       - alert: RaftStandbyLags
         expr: |
-          max by (cluster, peer) (
-            raft_learner_lag_entries > on (cluster, node) group_left () (raft_last_index - raft_last_index offset 5m)
-          )
+          max without (member) (label_replace(label_replace(label_join(
+            max by (cluster, peer) (
+              raft_learner_lag_entries > on (cluster, node) group_left () (raft_last_index - raft_last_index offset 5m)
+            ),
+            "member", ";", "peer", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "peer", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 5m
         labels:
           severity: ticket
@@ -127,7 +176,12 @@ groups:
           description: "The part 'Why is it slow?' of the dashboard shows the cause."
 
       - alert: RaftDiskSlow
-        expr: histogram_quantile(0.9, sum by (cluster, node, le) (rate(raft_fsync_duration_seconds_bucket[5m]))) > 0.5
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            histogram_quantile(0.9, sum by (cluster, node, le) (rate(raft_fsync_duration_seconds_bucket[5m]))) > 0.5,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 10m
         labels:
           severity: ticket
@@ -136,7 +190,12 @@ groups:
           description: "Look at what else uses it. If a majority has such disks, all commands are slow."
 
       - alert: RaftDiskHangs
-        expr: raft_fsync_pending_seconds > 10
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            raft_fsync_pending_seconds > 10,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 1m
         labels:
           severity: ticket
@@ -145,7 +204,12 @@ groups:
           description: "Look at the disk and at the log of the system. The node may have to move to another machine."
 
       - alert: RaftClockWrong
-        expr: abs(raft_time_seconds - timestamp(raft_time_seconds)) > 60
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            abs(raft_time_seconds - timestamp(raft_time_seconds)) > 60,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 5m
         labels:
           severity: ticket
@@ -176,8 +240,11 @@ groups:
 
       - alert: RaftDiskFills
         expr: |
-          predict_linear(raft_disk_free_bytes[6h], 3 * 86400) < 0
-            and raft_disk_free_bytes > 0
+          max without (member) (label_replace(label_replace(label_join(
+            predict_linear(raft_disk_free_bytes[6h], 3 * 86400) < 0 and raft_disk_free_bytes > 0,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         for: 1h
         labels:
           severity: ticket
@@ -186,7 +253,12 @@ groups:
           description: "raft_log_bytes and raft_snapshot_bytes are what the node takes; the rest belongs to others."
 
       - alert: RaftBackupOld
-        expr: time() - max by (cluster) (last_over_time(raft_backup_timestamp_seconds[7d])) > 2 * 86400
+        # A group counts only while it runs, because it may have been deleted.
+        expr: |
+          time() - max by (cluster) (
+            last_over_time(raft_backup_timestamp_seconds{node!~".*[^/]/[a-z0-9_-]+"}[7d])
+              or (last_over_time(raft_backup_timestamp_seconds[7d]) and on (cluster) raft_has_leader)
+          ) > 2 * 86400
         for: 1h
         labels:
           severity: ticket
@@ -195,7 +267,12 @@ groups:
           description: "The logs of the nodes with --backups say why. With a longer --backup-every, this limit must be longer, too."
 
       - alert: RaftCertificateExpires
-        expr: raft_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            raft_certificate_expiry_timestamp_seconds - time() < 14 * 86400,
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
         labels:
           severity: ticket
         annotations:

@@ -53,17 +53,21 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftStandbyLags", alertstate="firing", cluster="c", peer="T", severity="ticket"}', value: 1}
 
-  # No node of c has made a backup; in d, one has.
+  # No node of c has made a backup; in d, one has. The backups of the group e/orders fail, and e/old was deleted.
   - interval: 1m
     input_series:
       - {series: 'raft_backup_timestamp_seconds{cluster="c", node="A"}', values: "0x4500"}
       - {series: 'raft_backup_timestamp_seconds{cluster="d", node="A"}', values: "0x4500"}
       - {series: 'raft_backup_timestamp_seconds{cluster="d", node="B"}', values: "86400x4500"}
+      - {series: 'raft_backup_timestamp_seconds{cluster="e/orders", node="A/orders"}', values: "0x4500"}
+      - {series: 'raft_has_leader{cluster="e/orders", node="A/orders"}', values: "1x4500"}
+      - {series: 'raft_backup_timestamp_seconds{cluster="e/old", node="A/old"}', values: "0x9 stale"}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 50h
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftBackupOld", alertstate="firing", cluster="c", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftBackupOld", alertstate="firing", cluster="e/orders", severity="ticket"}', value: 1}
 
   # Two nodes do not reach each other; only what the leader sees counts.
   - interval: 1m
@@ -142,3 +146,118 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: 'ALERTS{alertname="RaftDiskHangs", alertstate="firing", cluster="c", node="B", severity="ticket"}', value: 1}
+
+  # The group old is deleted, and the only node of orders dies. The catalog changes its leader.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{cluster="c/_catalog", node="A/_catalog"}', values: "1x30"}
+      - {series: 'raft_has_leader{cluster="c/_catalog", node="B/_catalog"}', values: "1x30"}
+      - {series: 'raft_has_leader{cluster="c/old", node="A/old"}', values: "1x9 stale"}
+      - {series: 'raft_has_leader{cluster="c/orders", node="C/orders"}', values: "1x9 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="A/_catalog", group="_catalog"}', values: "1x14 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="A/_catalog", group="old"}', values: "1x9 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="A/_catalog", group="orders"}', values: "1x14 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="B/_catalog", group="_catalog"}', values: "_x15 1x15"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="B/_catalog", group="orders"}', values: "_x15 1x15"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftGroupDown", alertstate="firing", cluster="c/orders", severity="page"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftGroupDown", alertstate="firing", cluster="c/orders", severity="page"}', value: 1}
+
+  # All nodes of a cluster with groups are gone.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{cluster="c/_catalog", node="A/_catalog"}', values: "1x9 stale"}
+      - {series: 'raft_has_leader{cluster="c/orders", node="A/orders"}', values: "1x9 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="A/_catalog", group="_catalog"}', values: "1x9 stale"}
+      - {series: 'raft_group_listed{cluster="c/_catalog", node="A/_catalog", group="orders"}', values: "1x9 stale"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftAllNodesDown", alertstate="firing", cluster="c", severity="page"}', value: 1}
+
+  # Without a catalog: one group of c is gone, and all of d.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{cluster="c/accounts", node="A/accounts"}', values: "1x30"}
+      - {series: 'raft_has_leader{cluster="c/orders", node="B/orders"}', values: "1x9 stale"}
+      - {series: 'raft_has_leader{cluster="d/accounts", node="A/accounts"}', values: "1x9 stale"}
+      - {series: 'raft_has_leader{cluster="d/orders", node="A/orders"}', values: "1x9 stale"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftGroupDown", alertstate="firing", cluster="c/orders", severity="page"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftAllNodesDown", alertstate="firing", cluster="d", severity="page"}', value: 1}
+
+  # Clusters without groups keep a slash in their names, also if the ids of their nodes are addresses.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_has_leader{cluster="eu/shop", node="A"}', values: "1x9 stale"}
+      - {series: 'raft_has_leader{cluster="eu/pay", node="http://a"}', values: "1x30"}
+      - {series: 'raft_disk_full{cluster="eu/pay", node="http://a"}', values: "1x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftAllNodesDown", alertstate="firing", cluster="eu/shop", severity="page"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftDiskFull", alertstate="firing", cluster="eu/pay", node="http://a", severity="page"}', value: 1}
+
+  # Everything is wrong with A, which has two groups.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_disk_full{cluster="c/accounts", node="A/accounts"}', values: "1x90"}
+      - {series: 'raft_disk_full{cluster="c/orders", node="A/orders"}', values: "1x90"}
+      - {series: 'raft_disk_free_bytes{cluster="c/accounts", node="A/accounts"}', values: "1000-1x90"}
+      - {series: 'raft_disk_free_bytes{cluster="c/orders", node="A/orders"}', values: "1000-1x90"}
+      - {series: 'raft_fsync_pending_seconds{cluster="c/accounts", node="A/accounts"}', values: "60x90"}
+      - {series: 'raft_fsync_pending_seconds{cluster="c/orders", node="A/orders"}', values: "60x90"}
+      - {series: 'raft_fsync_duration_seconds_bucket{cluster="c/accounts", node="A/accounts", le="10.0"}', values: "0+1x90"}
+      - {series: 'raft_fsync_duration_seconds_bucket{cluster="c/orders", node="A/orders", le="10.0"}', values: "0+1x90"}
+      - {series: 'raft_fsync_duration_seconds_bucket{cluster="c/accounts", node="A/accounts", le="+Inf"}', values: "0+1x90"}
+      - {series: 'raft_fsync_duration_seconds_bucket{cluster="c/orders", node="A/orders", le="+Inf"}', values: "0+1x90"}
+      - {series: 'raft_store_bytes{cluster="c/accounts", node="A/accounts"}', values: "95x90"}
+      - {series: 'raft_store_bytes{cluster="c/orders", node="A/orders"}', values: "95x90"}
+      - {series: 'raft_store_limit_bytes{cluster="c/accounts", node="A/accounts"}', values: "100x90"}
+      - {series: 'raft_store_limit_bytes{cluster="c/orders", node="A/orders"}', values: "100x90"}
+      - {series: 'raft_time_seconds{cluster="c/accounts", node="A/accounts"}', values: "0x90"}
+      - {series: 'raft_time_seconds{cluster="c/orders", node="A/orders"}', values: "0x90"}
+      - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/accounts", node="A/accounts"}', values: "86400x90"}
+      - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/orders", node="A/orders"}', values: "86400x90"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftDiskFull", alertstate="firing", cluster="c", node="A", severity="page"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftStoreFull", alertstate="firing", cluster="c", node="A", severity="page"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftDiskFills", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftDiskHangs", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftDiskSlow", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftClockWrong", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftCertificateExpires", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
+
+  # B and the standby S lag in two groups.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_lag_entries{cluster="c/accounts", node="A/accounts", peer="B/accounts"}', values: "20000x30"}
+      - {series: 'raft_peer_lag_entries{cluster="c/orders", node="A/orders", peer="B/orders"}', values: "20000x30"}
+      - {series: 'raft_peer_reachable{cluster="c/accounts", node="A/accounts", peer="B/accounts"}', values: "1x30"}
+      - {series: 'raft_peer_reachable{cluster="c/orders", node="A/orders", peer="B/orders"}', values: "1x30"}
+      - {series: 'raft_last_index{cluster="c/accounts", node="A/accounts"}', values: "0+1000x30"}
+      - {series: 'raft_last_index{cluster="c/orders", node="A/orders"}', values: "0+1000x30"}
+      - {series: 'raft_learner_lag_entries{cluster="c/accounts", node="A/accounts", peer="S/accounts"}', values: "0+1000x30"}
+      - {series: 'raft_learner_lag_entries{cluster="c/orders", node="A/orders", peer="S/orders"}', values: "0+1000x30"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftPeerLags", alertstate="firing", cluster="c", peer="B", severity="ticket"}', value: 1}
+          - {labels: 'ALERTS{alertname="RaftStandbyLags", alertstate="firing", cluster="c", peer="S", severity="ticket"}', value: 1}

@@ -17,9 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +52,21 @@ final class ClusterSurvey {
     /** Returns the cluster as this node sees it. It needs no quorum, because it uses this node's copy of the catalog. */
     CompletableFuture<OverviewResponse> overview() {
         return lists().thenApplyAsync(lists -> Overview.of(admin.map(CatalogRoutes::list), lists), host.background());
+    }
+
+    /**
+     * Returns the names of the groups in which some node knows a leader. Empty unless a majority of the nodes responds: a node that is
+     * cut off, or too busy to hear the others, would take all groups for leaderless.
+     */
+    CompletableFuture<Optional<Set<String>>> groupsWithLeader() {
+        int nodes = locator.allNodes().size();
+        return lists().thenApply(lists -> 2 * lists.size() <= nodes
+                ? Optional.empty()
+                : Optional.of(lists.stream()
+                        .flatMap(list -> list.groups().stream())
+                        .filter(copy -> copy.leader().isPresent() && !copy.halted() && !copy.orphan())
+                        .map(GroupsResponse.Group::name)
+                        .collect(Collectors.toSet())));
     }
 
     /** Returns the ids of the nodes for a new group, or those of the group that has the name. */

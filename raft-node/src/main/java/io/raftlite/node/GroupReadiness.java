@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Compares the groups that a node runs with those that it should run. The methods block. */
 final class GroupReadiness {
@@ -25,6 +26,11 @@ final class GroupReadiness {
 
     /** Returns why some group cannot count on this node yet; empty if all can. Groups with data here count before they are opened. */
     String unready() {
+        return unreadyAmong(name -> true);
+    }
+
+    /** Like {@link #unready()}, but for some of the groups. */
+    String unreadyAmong(Predicate<String> counts) {
         Set<String> names = new TreeSet<>(groups.all().keySet());
         try {
             names.addAll(groups.onDisk());
@@ -32,7 +38,9 @@ final class GroupReadiness {
             return failure.withFlags();
         }
         // The catalog's list is complete only once it has caught up, so that is checked first.
-        if (managed.isPresent() && !unready(Catalog.NAME).isEmpty()) {
+        if (managed.isPresent()
+                && counts.test(Catalog.NAME)
+                && !unready(Catalog.NAME).isEmpty()) {
             return unready(Catalog.NAME);
         }
         managed.ifPresent(own -> {
@@ -41,6 +49,7 @@ final class GroupReadiness {
                     .filter(name -> own.isListed(state, name))
                     .forEach(names::add);
         });
+        names.removeIf(counts.negate());
         List<String> reasons = names.stream()
                 .map(this::unready)
                 .filter(reason -> !reason.isEmpty())

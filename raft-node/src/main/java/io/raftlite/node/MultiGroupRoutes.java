@@ -3,10 +3,12 @@ package io.raftlite.node;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.raftlite.http.Links;
 import io.raftlite.node.api.ApiDocument;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.api.StatusHandlers;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.http.AccessDeniedLog;
@@ -110,7 +112,13 @@ final class MultiGroupRoutes implements ResponseContext {
                         .thenApply(ApiResponse::json)),
                 new Route(Permission.READ, "GET", "/metrics", this::metrics),
                 new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
-                new Route(Permission.NOTHING, "GET", "/readyz", this::readiness, Parameter.ALL),
+                new Route(
+                        Permission.NOTHING,
+                        "GET",
+                        "/readyz",
+                        this::readiness,
+                        Parameter.ALL,
+                        Parameter.SKIP_LEADERLESS),
                 new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
                 new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
@@ -212,9 +220,18 @@ final class MultiGroupRoutes implements ResponseContext {
         return all.isEmpty()
                 ? completedFuture(Problem.NO_GROUP.response("this node has started no group", this))
                 : CompletableFuture.supplyAsync(
-                        () -> NodeMetrics.responseOfGroups(
-                                all.stream().map(RaftNode::metrics).toList(), request.accept()),
-                        scrapes);
+                        () -> NodeMetrics.responseOfGroups(collectors(all), request.accept()), scrapes);
+    }
+
+    private List<MultiCollector> collectors(List<RaftNode> all) {
+        List<MultiCollector> collectors =
+                new ArrayList<>(all.stream().map(RaftNode::metrics).toList());
+        RaftNode catalog = groups.get().get(Catalog.NAME);
+        // A follower may be cut off, and list a deleted group for ever.
+        if (admin.isPresent() && catalog != null && catalog.status().isLeader()) {
+            collectors.add(NodeMetrics.ofCatalog(catalog.served(), admin.get().names()));
+        }
+        return collectors;
     }
 
     /** Fails if a group has halted and none runs any more: then a restart of the process interrupts nothing. */
@@ -248,15 +265,30 @@ final class MultiGroupRoutes implements ResponseContext {
     private CompletableFuture<ApiResponse> readiness(ApiRequest request) {
         boolean isUnauthenticated = request.sender().isUnauthenticated();
         if (request.has(Parameter.ALL)) {
+            boolean skips = request.has(Parameter.SKIP_LEADERLESS);
             return CompletableFuture.supplyAsync(inventory::unready, host.background())
+                    .thenCompose(reason -> skips ? withoutLeaderless(reason) : completedFuture(reason))
                     .thenApply(reason -> StatusHandlers.health(
                             reason.isEmpty(),
-                            "all groups have caught up",
+                            skips ? "all groups with a leader have caught up" : "all groups have caught up",
                             isUnauthenticated ? "a group is not ready" : reason));
         }
         String reason = unreadyReason();
         return completedFuture(StatusHandlers.health(
                 reason.isEmpty(), "the node is running", isUnauthenticated ? "no group is ready" : reason));
+    }
+
+    /** Checks again, without the groups that have no leader. The other nodes are asked only if that can change the result. */
+    private CompletableFuture<String> withoutLeaderless(String reason) {
+        if (reason.isEmpty() || !unreadyReason().isEmpty()) {
+            return completedFuture(reason);
+        }
+        return survey.groupsWithLeader()
+                .thenApplyAsync(
+                        withLeader -> withLeader
+                                .map(names -> inventory.unreadyAmong(names::contains))
+                                .orElse("no majority of the nodes responds; " + reason),
+                        host.background());
     }
 
     private CompletableFuture<ApiResponse> deleteLeftover(ApiRequest request) {

@@ -18,11 +18,14 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +37,7 @@ class OperationsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final List<String> IDS = List.of("A", "B", "C");
     private static final List<String> GROUPS = List.of("one", "two", "three");
+    private static final String STARTUP_PROBE = "/readyz?all&skipLeaderless";
 
     @TempDir
     Path directory;
@@ -127,6 +131,76 @@ class OperationsTest {
         eventually(() ->
                 findings().stream().anyMatch(what -> what.startsWith("in two: C (") && what.contains("has halted")));
         assertThat(get("C", "/readyz?all").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void the_startup_probe_skips_a_group_without_a_leader_after_a_full_restart() throws Exception {
+        startAll();
+        nodes.values().parallelStream().forEach(RaftGroups::close);
+
+        start("A", GROUPS);
+        assertThat(get("A", STARTUP_PROBE).statusCode()).isEqualTo(503);
+        start("B", List.of("one", "three"));
+
+        eventually(() -> get("A", STARTUP_PROBE).statusCode() == 200);
+        eventually(() -> get("B", STARTUP_PROBE).statusCode() == 200);
+        assertThat(get("A", "/readyz?all").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void the_startup_probe_waits_for_a_group_that_has_a_leader_elsewhere() throws Exception {
+        startAll();
+        nodes.get("C").close();
+
+        start("C", List.of("one", "three"));
+
+        eventually(() ->
+                get("C", STARTUP_PROBE).body().contains("2 of 3 groups are ready; two: the node has not opened it"));
+        nodes.get("C").store("two");
+        eventually(() -> get("C", STARTUP_PROBE).statusCode() == 200);
+    }
+
+    @Test
+    void the_startup_probe_skips_nothing_at_a_node_that_reaches_no_other() throws Exception {
+        start("A", List.of("one"));
+
+        nodes.get("A")
+                .group("own", Set.of("A"), new Waiting(CompletableFuture.completedFuture(null)))
+                .ready()
+                .join();
+
+        assertThat(get("A", "/readyz").statusCode()).isEqualTo(200);
+        assertThat(get("A", STARTUP_PROBE))
+                .returns(503, HttpResponse::statusCode)
+                .extracting(HttpResponse::body)
+                .asString()
+                .contains("no majority of the nodes responds");
+    }
+
+    @Test
+    void the_metrics_of_the_catalogs_leader_list_a_group_until_it_is_deleted() throws Exception {
+        for (String id : IDS) {
+            nodes.put(id, RaftGroups.builder(config(id)).stores().start());
+        }
+        nodes.get("A").store("fixed");
+
+        assertThat(nodes.get("A").create("orders", "store", 1, WAIT).join()).isTrue();
+        eventually(() -> listedGroups().equals(List.of("_catalog", "fixed", "orders")));
+
+        assertThat(client.admin().deleteGroup("orders", WAIT)).isTrue();
+        eventually(() -> listedGroups().equals(List.of("_catalog", "fixed")));
+    }
+
+    private List<String> listedGroups() throws Exception {
+        List<String> groups = new ArrayList<>();
+        for (String id : IDS) {
+            Pattern.compile("raft_group_listed\\{cluster=\"shop/_catalog\",group=\"(.+)\",node=\"" + id
+                            + "/_catalog\"} 1")
+                    .matcher(get(id, "/metrics").body())
+                    .results()
+                    .forEach(sample -> groups.add(sample.group(1)));
+        }
+        return groups;
     }
 
     @Test

@@ -118,7 +118,8 @@ public final class NodeApi implements HttpHandler {
                         "/api/v1/diagnosis",
                         blocking(node, request -> DiagnosticHandlers.of(node))),
                 new Route(Permission.NOTHING, "GET", "/livez", status::live),
-                new Route(Permission.NOTHING, "GET", "/readyz", status::ready, Parameter.ALL),
+                new Route(
+                        Permission.NOTHING, "GET", "/readyz", status::ready, Parameter.ALL, Parameter.SKIP_LEADERLESS),
                 new Route(Permission.NOTHING, "GET", "/version", status::version),
                 new Route(
                         Permission.READ,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -80,6 +81,15 @@ public final class GroupAdmin {
             nodes.put(member.id().value(), Addresses.port(member.address()));
         }
         return nodes;
+    }
+
+    /** Returns the names of all groups in this node's copy of the catalog: the created ones, the fixed ones, and the catalog's own. */
+    public SortedSet<String> names() {
+        Catalog.State state = catalog.state();
+        SortedSet<String> names = new TreeSet<>(state.groups().keySet());
+        state.nodes().values().forEach(node -> names.addAll(node.fixedGroups()));
+        names.add(Catalog.NAME);
+        return names;
     }
 
     Standbys standbys(Catalog.State state) {

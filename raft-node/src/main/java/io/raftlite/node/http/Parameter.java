@@ -10,6 +10,7 @@ public enum Parameter {
     MIN_INDEX("minIndex", Type.NUMBER),
     RAW("raw", Type.BOOLEAN),
     ALL("all", Type.BOOLEAN),
+    SKIP_LEADERLESS("skipLeaderless", Type.BOOLEAN),
     DETAILS("details", Type.BOOLEAN),
     KEY("key", Type.TEXT),
     PREFIX("prefix", Type.TEXT),

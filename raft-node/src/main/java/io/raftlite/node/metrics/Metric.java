@@ -16,6 +16,10 @@ enum Metric {
                     + " (disconnected), or it handed over (transfer).",
             "reason"),
     MEMBERS("raft_members", "Members of the cluster: voters and learners.", "kind"),
+    GROUP_LISTED(
+            "raft_group_listed",
+            "Always 1, for each group that the catalog knows. Only the leader of the catalog has it, at /metrics.",
+            "group"),
     LAST_INDEX("raft_last_index", "Index of the last entry in the log."),
     COMMIT_INDEX("raft_commit_index", "Index of the last entry that the node knows to be committed."),
     APPLIED_INDEX("raft_applied_index", "Index of the last entry that the state machine has applied."),

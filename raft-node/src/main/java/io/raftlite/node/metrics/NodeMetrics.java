@@ -21,6 +21,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -41,6 +42,19 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
      */
     public static MultiCollector of(ServedNode node, Meters meters) {
         return new NodeMetrics(node, meters);
+    }
+
+    /** Returns a collector of the groups that should run. With it, an alert can tell a group that is down from a deleted one. */
+    public static MultiCollector ofCatalog(ServedNode catalog, Collection<String> groups) {
+        return () -> {
+            Scrape scrape = new Scrape(labels(catalog.report()));
+            groups.forEach(group -> scrape.add(Metric.GROUP_LISTED, true, group));
+            return scrape.end();
+        };
+    }
+
+    private static Labels labels(NodeReport report) {
+        return Labels.of("cluster", report.clusterName(), "node", report.name());
     }
 
     /**
@@ -83,7 +97,7 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
     public MetricSnapshots collect() {
         Status status = node.status();
         NodeReport report = node.report();
-        Scrape scrape = new Scrape(Labels.of("cluster", report.clusterName(), "node", report.name()));
+        Scrape scrape = new Scrape(labels(report));
         scrape.add(Metric.VERSION, true, Version.text());
         addProtocol(scrape, status);
         addPeers(scrape, status, report);
