@@ -6,7 +6,7 @@
 #   done
 # If a majority of the volumes is lost, see "Recover from a lost majority" in the manual:
 #   kubectl exec raft-lite-1 -- raft-client recover --lost raft-lite-0,raft-lite-2
-# With groups, remove a pod before you scale it away: raft-client members remove raft-lite-4
+# With groups, run "raft-client groups rebalance --yes" after scaling up. To scale down, see "As a service" in the manual.
 apiVersion: v1
 kind: Service
 metadata:
@@ -88,6 +88,14 @@ spec:
               labelSelector:
                 matchLabels:
                   app: raft-lite
+      # DoNotSchedule enforces the spread, but starts no pod on a machine without this label.
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: raft-lite
       containers:
         - name: node
           image: raft-lite:latest
@@ -96,6 +104,11 @@ spec:
             - sh
             - -c
             - |
+              # Before Kubernetes 1.35, a pod has no label with its zone.
+              if [ -z "$RAFT_ZONE" ] && [ -f /data/zone ]; then
+                  RAFT_ZONE=$(cat /data/zone)
+                  export RAFT_ZONE
+              fi
               # The first three nodes found the cluster. Later ones join it, and join it again if they have left.
               is_left_out() {
                   members=$(RAFT_ENDPOINTS=http://raft-lite:5000 RAFT_GROUP=$1 raft-client members --timeout 1s 2>/dev/null) &&
@@ -120,7 +133,8 @@ spec:
                   done
                   rm -f /data/left
               }
-              if [ -d "$RAFT_DATA/groups" ]; then
+              # Only a pod that has left by its own hook returns. One that an operator has removed stays out.
+              if [ -f /data/left ] && [ -d "$RAFT_DATA/groups" ]; then
                   rejoin _catalog &
               elif [ -f /data/left ]; then
                   rejoin &
@@ -152,6 +166,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: RAFT_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
             - name: RAFT_ADVERTISE
               value: http://$(RAFT_ID).raft-lite-nodes:5000
             - name: RAFT_PEERS
@@ -177,14 +195,15 @@ spec:
           ports:
             - name: http
               containerPort: 5000
-          # The disruption budget counts the pod as ready only after all its groups have caught up. It may wait
+          # The disruption budget counts the pod as ready only after it has caught up in all groups with a leader. It may wait
           # a day for that, because a restart does not help a node that lacks a majority.
           startupProbe:
             httpGet:
-              path: /readyz?all
+              path: /readyz?all&skipLeaderless
               port: http
             periodSeconds: 2
-            timeoutSeconds: 2
+            # The node may ask the others, and waits three seconds for one that is down.
+            timeoutSeconds: 10
             failureThreshold: 43200
           livenessProbe:
             httpGet:

@@ -8,6 +8,9 @@ import io.raftlite.client.Members;
 import io.raftlite.client.RaftClient;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deploy")
 class ScalingTest {
     private static final Pattern SCRIPT = Pattern.compile("- \\|\n((?: {14}.*\n)+)");
+    private static final Pattern STARTUP_PROBE = Pattern.compile("startupProbe:\\s+httpGet:\\s+path: (\\S+)");
     private static final int FOUNDERS = 3;
 
     @TempDir
@@ -34,6 +38,7 @@ class ScalingTest {
 
     private final List<Integer> ports = FreePorts.find(FOUNDERS + 1);
     private final Map<Integer, RunningProcess> pods = new HashMap<>();
+    private final HttpClient http = HttpClient.newHttpClient();
     private boolean hasGroups;
 
     /** The pod to which the service leads. */
@@ -41,6 +46,7 @@ class ScalingTest {
 
     private String start;
     private String beforeStop;
+    private String startupProbe;
 
     @BeforeEach
     void readScripts() throws IOException {
@@ -52,6 +58,12 @@ class ScalingTest {
         assertThat(scripts).hasSize(2);
         start = scripts.get(0);
         beforeStop = scripts.get(1);
+        startupProbe = STARTUP_PROBE
+                .matcher(manifests)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 
     @AfterEach
@@ -119,8 +131,65 @@ class ScalingTest {
         assertThat(pods.get(FOUNDERS).terminate()).isZero();
     }
 
+    private void runClient(String command) throws Exception {
+        RunningProcess client = run("raft-client -e " + url(service) + " " + command, service);
+        assertThat(client.awaitExit(RunningProcess.LIMIT)).as(client.text()).isZero();
+    }
+
+    private int statusCode(int pod, String path) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(url(pod) + path)).build();
+        return http.send(request, BodyHandlers.discarding()).statusCode();
+    }
+
+    private void awaitProbe(int pod, String path) {
+        await(path).atMost(RunningProcess.LIMIT).ignoreExceptions().until(() -> statusCode(pod, path) == 200);
+    }
+
+    private static List<String> voters(ClusterAdmin admin) {
+        return admin.members().all().stream()
+                .filter(Members.Member::isVoter)
+                .map(member -> member.name().replaceFirst("/.*", ""))
+                .toList();
+    }
+
     @Test
-    void a_pod_with_groups_stays_in_them_until_it_is_removed_and_may_then_come_back() throws Exception {
+    void a_cluster_with_groups_scales_to_four_pods_and_back_and_each_group_keeps_three_voters() throws Exception {
+        hasGroups = true;
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            // The first two pods share a zone, so the fourth gets a replica of every group.
+            Path volume = Files.createDirectories(directory.resolve("pod-" + pod));
+            Files.writeString(volume.resolve("zone"), pod < 2 ? "a\n" : "b\n");
+            pods.put(pod, run(start, pod));
+        }
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            awaitProbe(pod, startupProbe);
+        }
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            List<RaftClient> groups = List.of(client.group("orders"), client.group("carts"));
+            runClient("groups create orders --replicas 3");
+            runClient("groups create carts --replicas 3");
+            groups.forEach(group -> group.set("x", "1").join());
+
+            pods.put(FOUNDERS, run(start, FOUNDERS));
+            awaitProbe(FOUNDERS, startupProbe);
+            runClient("groups rebalance --yes");
+            assertThat(groups)
+                    .allSatisfy(group ->
+                            assertThat(voters(group.admin())).hasSize(3).contains("pod-2", "pod-3"));
+
+            runClient("members remove pod-3 --yes");
+            stopLastPod();
+            assertThat(voters(client.group("_catalog").admin())).hasSize(FOUNDERS);
+            assertThat(groups).allSatisfy(group -> {
+                assertThat(voters(group.admin())).containsExactlyInAnyOrder("pod-0", "pod-1", "pod-2");
+                assertThat(group.get("x").join()).contains("1");
+            });
+        }
+    }
+
+    @Test
+    void a_pod_with_groups_stays_in_them_until_it_is_removed_and_returns_only_on_an_empty_volume() throws Exception {
         hasGroups = true;
         startPods();
         try (RaftClient client = RaftClient.connect(url(0))) {
@@ -134,10 +203,17 @@ class ScalingTest {
             assertThat(orders.members().all()).hasSize(FOUNDERS + 1);
             assertThat(catalog.members().all()).hasSize(FOUNDERS + 1);
 
-            RunningProcess removal = run("raft-client -e " + url(0) + " members remove pod-3 --yes", 0);
-            assertThat(removal.awaitExit(RunningProcess.LIMIT))
-                    .as(removal.text())
-                    .isZero();
+            runClient("members remove pod-3 --yes");
+            pods.put(FOUNDERS, run(start, FOUNDERS));
+            awaitProbe(FOUNDERS, "/livez");
+            // The script rejoins in a child process, which ends only when the pod is a member.
+            assertThat(ProcessHandle.of(pods.get(FOUNDERS).pid()).orElseThrow().children())
+                    .isEmpty();
+            assertThat(statusCode(FOUNDERS, startupProbe)).isEqualTo(503);
+            assertThat(catalog.members().all()).hasSize(FOUNDERS);
+
+            stopLastPod();
+            Files.move(directory.resolve("pod-3"), directory.resolve("deleted"));
             pods.put(FOUNDERS, run(start, FOUNDERS));
             awaitVoters(catalog, FOUNDERS + 1);
             assertThat(orders.members().all()).hasSize(FOUNDERS);
@@ -155,8 +231,7 @@ class ScalingTest {
             Files.move(directory.resolve("pod-" + pod), directory.resolve("lost-" + pod));
         }
         service = FOUNDERS;
-        RunningProcess recovery = run("raft-client -e " + url(service) + " recover --lost pod-0,pod-1,pod-2 --yes", 0);
-        assertThat(recovery.awaitExit(RunningProcess.LIMIT)).as(recovery.text()).isZero();
+        runClient("recover --lost pod-0,pod-1,pod-2 --yes");
         pods.get(service).kill();
         pods.put(service, run(start, service));
         RestartLoad.awaitReady(List.of(URI.create(url(service))));
