@@ -38,6 +38,7 @@ final class LifecycleChecker {
     private final CatalogChecker catalogs;
     private final DataChecker data;
     private final RecoveryChecker recoveries;
+    private final VoterChecker voters = new VoterChecker(this);
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
 
     /** The groups of each name, in the order of their first acknowledgements. */
@@ -64,6 +65,10 @@ final class LifecycleChecker {
 
     RecoveryChecker recoveries() {
         return recoveries;
+    }
+
+    VoterChecker voters() {
+        return voters;
     }
 
     DataChecker data() {
@@ -242,6 +247,7 @@ final class LifecycleChecker {
                 everRemoved.add(member.id());
             }
         }
+        voters.commits(group, next);
         group.committed = next;
         group.committedIndex = status.configurationIndex();
         run.note(() -> group + " commits at " + status.configurationIndex() + ": " + next);

@@ -5,9 +5,13 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 import com.google.gson.JsonObject;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.CatalogRoutes;
+import io.raftlite.placement.Plan;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.RecordJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import okhttp3.Headers;
@@ -45,8 +49,37 @@ final class LifecycleClient {
         return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"on\":[\"" + nodes + "\"]}");
     }
 
+    /** Creates a group on the nodes that the cluster chooses. */
+    boolean create(String name, int replicas) {
+        return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"replicas\":" + replicas + "}");
+    }
+
+    /** Returns the cluster as some node sees it; empty if none responds. */
+    Optional<OverviewResponse> overview() {
+        return Optional.of(repeat(new Request("GET", OverviewResponse.PATH, "", "", null), this::anyNode))
+                .filter(SimHttp.Reply::isOk)
+                .map(reply -> RecordJson.read(OverviewResponse.class, reply.json()));
+    }
+
+    private NodeId anyNode() {
+        return run.operator().anyNodeBut(NodeId.NONE);
+    }
+
+    /** Makes a move of a plan, which has the id of the group already. */
+    boolean move(Plan.Move move) {
+        OverviewResponse.Group group = move.group();
+        String path = CatalogRoutes.GROUPS + "/" + group.name() + "?id=" + group.id();
+        Request request =
+                new Request("POST", path, moveBody(move.from(), move.to()), group.name(), new Target(group.id(), 0));
+        return repeat(request, this::anyNode).isOk();
+    }
+
     boolean move(String name, String from, String to) {
-        return change("POST", name, "{\"from\":\"" + from + "\",\"to\":\"" + to + "\"}");
+        return change("POST", name, moveBody(from, to));
+    }
+
+    private static String moveBody(String from, String to) {
+        return "{\"from\":\"" + from + "\",\"to\":\"" + to + "\"}";
     }
 
     boolean delete(String name) {
@@ -55,7 +88,7 @@ final class LifecycleClient {
 
     private boolean change(String method, String name, String body) {
         String path = CatalogRoutes.GROUPS + "/" + name;
-        Supplier<NodeId> nodes = () -> run.operator().anyNodeBut(NodeId.NONE);
+        Supplier<NodeId> nodes = this::anyNode;
         if (run.hasFaults() && random.happens(run.settings().oldClients())) {
             return repeat(new Request(method, path, body, name, null), nodes).isOk();
         }
@@ -86,6 +119,7 @@ final class LifecycleClient {
      * @param fields more fields of the body, each after a comma
      */
     boolean members(GroupHistory group, String change, NodeId node, String fields) {
+        run.checker().voters().requested(group, change, node);
         String prefix = prefix(group);
         String url = change.equals("add") ? ",\"url\":\"" + SimSockets.address(node) + prefix + "\"" : "";
         String body = "{\"change\":\"" + change + "\",\"id\":\"" + node + "\"" + url + fields + "}";
@@ -109,6 +143,7 @@ final class LifecycleClient {
 
     /** Asks a survivor once to plan and stage a recovery. */
     SimHttp.Reply recover(NodeId node, Collection<String> lost) {
+        lost.forEach(id -> run.checker().voters().calledLost(NodeId.of(id)));
         String body = "{\"lost\":[\"" + String.join("\",\"", lost) + "\"],\"confirm\":true}";
         CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
         run.nemesis().aimAt(run.host(node));

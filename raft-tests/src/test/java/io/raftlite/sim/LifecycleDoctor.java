@@ -5,16 +5,22 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.client.DoctorInternals;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.placement.Plan;
+import io.raftlite.placement.Planner;
+import io.raftlite.protocol.OverviewResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Checks the liveness of a {@link LifecycleRun}. After the faults, it does what {@code doctor} advises: it replaces nodes that have
+ * Checks the liveness of a {@link LifecycleRun}. After the faults, it does what {@code doctor} advises: it removes or replaces nodes that have
  * lost their data, cancels moves to them, and prunes leftovers. It sends nothing to a group that needs no repair, so a lost wake-up
  * shows.
  */
@@ -24,6 +30,14 @@ final class LifecycleDoctor {
 
     /** The cluster must agree for this many seconds in a row, because a request may still be in flight. */
     private static final int STEADY_ROUNDS = 4;
+
+    /** How often an operator repeats the commands that balance a cluster at rest; a request may time out. */
+    private static final int BALANCING_ROUNDS = 5;
+
+    /** The commands in an advice that need no choice by the operator. */
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?:raft-client (?:--group _catalog )?members (?<change>promote|demote|remove) (?<node>[A-F])\\b)"
+                    + "|spread the voters: raft-client groups rebalance --yes");
 
     private final LifecycleRun run;
     private final LifecycleChecker checker;
@@ -125,8 +139,7 @@ final class LifecycleDoctor {
         catalog.groups().values().forEach(this::repairEntry);
         for (NodeId node : deadMembers(root)) {
             if (replaced.add(node)) {
-                advise("replace " + node);
-                operator.replace(node);
+                giveUp(node);
             }
         }
         for (GroupHistory group : operator.liveGroups()) {
@@ -145,6 +158,73 @@ final class LifecycleDoctor {
                 operator.client().prune(name, node);
             }
         }
+    }
+
+    /** Lets the other nodes take the groups of a lost one if {@code doctor} says so, and else replaces it. */
+    private void giveUp(NodeId node) {
+        List<String> lost =
+                deadMembers(checker.root()).stream().map(NodeId::value).toList();
+        // The advice needs three other nodes. Without them, no request is sent that could wake a group.
+        boolean hasSpare = !run.settings().isPlain() && checker.nodes().size() > 3;
+        String advice = (hasSpare ? operator.client().overview() : Optional.<OverviewResponse>empty())
+                .map(cluster -> DoctorInternals.removal(cluster, lost, node.value()))
+                .orElse("");
+        if (advice.isEmpty()) {
+            advise("replace " + node);
+            operator.replace(node);
+        } else {
+            run.count(LifecycleSituation.LOST_NODE_REMOVED_BY_PLAN, follow(advice));
+        }
+    }
+
+    /** Executes the commands in an advice, and returns whether all have succeeded. */
+    private boolean follow(String advice) {
+        advise(advice);
+        for (Matcher command = COMMAND.matcher(advice); command.find(); ) {
+            if (!execute(command.group("change"), command.group("node"))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @param change null for a rebalance */
+    private boolean execute(String change, String node) {
+        if (change == null) {
+            return run.placement().rebalance();
+        }
+        return change.equals("remove")
+                ? run.placement().remove(NodeId.of(node))
+                : operator.client().members(checker.root(), change, NodeId.of(node), "");
+    }
+
+    /**
+     * Follows the advice about zones in a cluster at rest, and rebalances it. Then neither may have anything left to do, and each member
+     * must have all acknowledged writes again. Blocks.
+     */
+    void balance() {
+        String left = "no node responds";
+        for (int round = 0; round < BALANCING_ROUNDS; round++) {
+            Optional<OverviewResponse> cluster = operator.client().overview();
+            if (cluster.isEmpty()) {
+                continue;
+            }
+            List<String> advice = DoctorInternals.zones(cluster.get()).stream()
+                    .filter(COMMAND.asPredicate())
+                    .toList();
+            Plan plan = Planner.rebalance(cluster.get());
+            if (advice.isEmpty() && plan.moves().isEmpty() && plan.skipped().isEmpty()) {
+                run.count(LifecycleSituation.BALANCED_AT_REST, true);
+                return;
+            }
+            left = advice + ", " + plan;
+            advice.forEach(one -> run.count(LifecycleSituation.ZONE_ADVICE_FOLLOWED, follow(one)));
+            run.placement().rebalance();
+            if (!awaitRest()) {
+                return;
+            }
+        }
+        checker.require(false, checker.root(), "a cluster at rest does not become balanced", left);
     }
 
     private void repairEntry(GroupEntry entry) {

@@ -59,6 +59,7 @@ class LifecycleFaultsTest {
                     .containsAll(names("operation ", LifecycleOperator.Operation.values()))
                     .containsAll(names("operation ", LifecycleBackups.Operation.values()))
                     .containsAll(names("operation ", LifecycleRecovery.Operation.values()))
+                    .containsAll(names("operation ", LifecyclePlacement.Operation.values()))
                     .containsAll(names("plan ", OUTCOMES.toArray()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()));

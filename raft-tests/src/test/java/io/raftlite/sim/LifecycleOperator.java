@@ -131,7 +131,7 @@ final class LifecycleOperator {
     }
 
     /** Returns a member to get rid of, often one that is down or has lost its data. */
-    private NodeId victim() {
+    NodeId victim() {
         GroupHistory root = checker.root();
         return prefer(
                 checker.nodes(), node -> !run.host(node).isAwake() || root.hasLostDisk(node, root.committed), 0.6);
@@ -265,10 +265,17 @@ final class LifecycleOperator {
             }
         }
         boolean isReplaced = client.members(checker.root(), "replace", old, ",\"by\":\"" + successor.get() + "\"");
-        if (isReplaced && remove(old) && mayWipe(run.host(old))) {
-            run.host(old).retire();
+        if (isReplaced && remove(old)) {
+            retire(old);
         }
         return isReplaced;
+    }
+
+    /** Takes the machine of a removed node out of service, unless a group still needs its disk. */
+    void retire(NodeId node) {
+        if (mayWipe(run.host(node))) {
+            run.host(node).retire();
+        }
     }
 
     private boolean reinstall() {

@@ -102,6 +102,7 @@ final class LifecycleProgram {
             builder.standby();
         }
         return builder.data(MemoryVolume.DATA)
+                .zone(run.placement().zone(host.id()))
                 .electionTimeout(settings.electionTimeout())
                 .heartbeat(settings.electionTimeout().dividedBy(3))
                 .snapshotBytes(settings.snapshotBytes())

@@ -193,6 +193,7 @@ final class LifecycleRecovery {
                 .toList();
         lost.forEach(LifecycleHost::lose);
         lost.forEach(host -> calledLost.add(host.id().value()));
+        lost.forEach(host -> checker.voters().calledLost(host.id()));
         checker.recoveries().lost(survivors);
         for (LifecycleHost host : lost) {
             if (random.happens(0.5)) {

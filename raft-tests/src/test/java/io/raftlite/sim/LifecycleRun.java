@@ -43,6 +43,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleWorkload workload;
     private final LifecycleBackups backups;
     private final LifecycleRecovery recovery;
+    private final LifecyclePlacement placement;
     private final Lots random;
     private Optional<byte[]> initialBackup = Optional.empty();
     private boolean hasFaults = true;
@@ -57,6 +58,7 @@ final class LifecycleRun implements SimWorld {
         this.workload = new LifecycleWorkload(this, random);
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
         this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"));
+        this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
@@ -93,6 +95,7 @@ final class LifecycleRun implements SimWorld {
         tick();
         workload.start();
         backups.start();
+        placement.start();
     }
 
     /** @param lateNanos the longest delay of a late node */
@@ -173,6 +176,9 @@ final class LifecycleRun implements SimWorld {
                     checker.require(isDone.getNow(false), group, "a group at rest takes no write", copy);
                 }
             }
+            if (settings.placement().isUsed()) {
+                doctor.balance();
+            }
         }
         // Copies outside of the cluster must have stopped by now.
         if (workload.runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
@@ -238,6 +244,10 @@ final class LifecycleRun implements SimWorld {
 
     LifecycleRecovery recovery() {
         return recovery;
+    }
+
+    LifecyclePlacement placement() {
+        return placement;
     }
 
     LifecycleNemesis nemesis() {

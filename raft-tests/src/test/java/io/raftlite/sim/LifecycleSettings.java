@@ -60,7 +60,8 @@ record LifecycleSettings(
         SimWorld.Connections connections,
         long maxThreadNanos,
         double shortages,
-        DisasterSettings disasters) {
+        DisasterSettings disasters,
+        PlacementSettings placement) {
     /** The founders come first. There are few ids, so that they are used again. */
     static final List<String> IDS = List.of("A", "B", "C", "D", "E", "F");
 
@@ -129,7 +130,8 @@ record LifecycleSettings(
                         random.oneOf(List.of(0.0, 0.0, 0.0, 0.002))),
                 random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)),
-                DisasterSettings.of(seed));
+                DisasterSettings.of(seed),
+                PlacementSettings.of(seed, isPlain));
     }
 
     /** Returns at least one of the kinds, each one to four times. */

@@ -1,0 +1,55 @@
+package io.raftlite.sim;
+
+import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Checks that moves keep the number of a group's voters, however they are interrupted, repeated, cancelled or combined. */
+final class VoterChecker {
+    /** A request names a group by its name, and may be executed at any later time. */
+    private record Named(String group, NodeId node) {}
+
+    private final LifecycleChecker checker;
+
+    /** The members that an operator has asked to remove or demote. */
+    private final Set<Named> dismissed = new HashSet<>();
+
+    /** The members that an operator has asked to add or promote. A move to one of them only takes the vote of its source. */
+    private final Set<Named> appointed = new HashSet<>();
+
+    /** The nodes that a recovery was told to give up. The groups that keep their quorum remove them afterwards. */
+    private final Set<NodeId> lost = new HashSet<>();
+
+    VoterChecker(LifecycleChecker checker) {
+        this.checker = checker;
+    }
+
+    /** Records a request that changes a member without a move. */
+    void requested(GroupHistory group, String change, NodeId node) {
+        (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group.name, node));
+    }
+
+    void calledLost(NodeId node) {
+        lost.add(node);
+    }
+
+    /** Checks the configuration that follows the committed one of a group. */
+    void commits(GroupHistory group, Configuration next) {
+        Configuration before = group.committed;
+        if (!group.isRunTime
+                || next.recoveries() != before.recoveries()
+                || next.voters().size() >= before.voters().size()) {
+            return;
+        }
+        boolean isRequested = before.voters().stream()
+                .anyMatch(voter -> next.voters().contains(voter)
+                        ? appointed.contains(new Named(group.name, voter))
+                        : dismissed.contains(new Named(group.name, voter)) || lost.contains(voter));
+        checker.require(
+                isRequested,
+                group,
+                "a move leaves a group with fewer voters",
+                group + " had " + before.voters() + ", and has " + next.voters());
+    }
+}
