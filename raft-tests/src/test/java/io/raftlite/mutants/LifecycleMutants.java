@@ -105,6 +105,12 @@ final class LifecycleMutants {
                         "if (false) {",
                         "no leftovers"),
                 of(
+                        "a move removes the old voter before it promotes the new one",
+                        CATALOG + "ReconcilePlanner.java",
+                        "if (!group.members().voters().contains(move.to())) {",
+                        "if (steps.isEmpty()) {",
+                        "a move keeps the number of voters"),
+                of(
                         "a majority of the survivors elects the first leader",
                         "Recovery.java",
                         "server.configuration().voters().stream().allMatch(granted)",
