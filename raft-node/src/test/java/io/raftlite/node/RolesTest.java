@@ -83,7 +83,7 @@ class RolesTest {
               POST G/api/v1/members G/api/v1/transfer G/api/v1/snapshot G/api/v1/restore
               DELETE /groups/orders/api/v1/leases
             prefix read write admin
-              GET / /openapi.json /metrics /groups /api/v1/groups /api/v1/groups/{group} /api/v1/drain
+              GET / /openapi.json /metrics /groups /api/v1/groups /api/v1/groups/{group} /api/v1/drain /api/v1/overview
             admin
               GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery
               PUT /api/v1/groups/{group} /api/v1/drain

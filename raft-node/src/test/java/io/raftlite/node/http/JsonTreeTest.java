@@ -11,9 +11,9 @@ import org.junit.jupiter.api.Test;
 class JsonTreeTest {
     @Test
     void a_tree_is_refused_at_its_first_value_or_level_too_many() {
-        assertThatThrownBy(() -> JsonTree.object("{\"x\":[" + "{},".repeat(100_001)))
+        assertThatThrownBy(() -> JsonTree.object("{\"x\":[" + "{},".repeat(150_001)))
                 .isInstanceOf(JsonParseException.class)
-                .hasMessageContaining("more than 100000 values");
+                .hasMessageContaining("more than 150000 values");
         assertThatThrownBy(() -> JsonTree.object("[".repeat(17))).hasMessageContaining("more than 16 levels");
         assertThat(JsonTree.object("{\"x\":[" + "{},".repeat(99) + "[]]}").getAsJsonArray("x"))
                 .hasSize(100);
