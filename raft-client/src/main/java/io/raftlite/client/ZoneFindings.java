@@ -84,11 +84,7 @@ final class ZoneFindings {
 
     /** A move in progress counts as done, as for the planner. */
     private List<Node> voters(Group group) {
-        Stream<String> staying = group.voters().stream()
-                .filter(id ->
-                        group.move().filter(move -> move.from().equals(id)).isEmpty());
-        return Stream.concat(staying, group.move().map(OverviewResponse.Move::to).stream())
-                .distinct()
+        return group.votersAfterMove().stream()
                 .flatMap(id -> Stream.ofNullable(nodes.get(id)))
                 .toList();
     }
@@ -134,9 +130,7 @@ final class ZoneFindings {
 
     /** Returns whether the nodes can take this many voters with less than half of them in each zone. */
     private boolean canSpread(String kind, int voters) {
-        List<Node> capable = hosts.stream()
-                .filter(node -> node.kinds().isEmpty() || node.kinds().contains(kind))
-                .toList();
+        List<Node> capable = hosts.stream().filter(node -> node.mayRun(kind)).toList();
         int capacity = byZone(capable).values().stream()
                 .mapToInt(zone -> Math.min(zone.size(), (voters - 1) / 2))
                 .sum();

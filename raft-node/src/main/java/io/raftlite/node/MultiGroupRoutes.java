@@ -227,7 +227,7 @@ final class MultiGroupRoutes implements ResponseContext {
         List<MultiCollector> collectors =
                 new ArrayList<>(all.stream().map(RaftNode::metrics).toList());
         RaftNode catalog = groups.get().get(Catalog.NAME);
-        // A follower may be cut off, and list a deleted group for ever.
+        // A follower may be cut off, and list a deleted group forever.
         if (admin.isPresent() && catalog != null && catalog.status().isLeader()) {
             collectors.add(NodeMetrics.ofCatalog(catalog.served(), admin.get().names()));
         }

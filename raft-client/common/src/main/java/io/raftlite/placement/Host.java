@@ -46,9 +46,9 @@ final class Host {
         groups += change;
     }
 
-    /** Returns whether it may get a group of this kind. If its kinds are unknown, the catalog decides. */
+    /** Returns whether it may get a group of this kind. */
     boolean runs(String kind) {
-        return node.host() && (node.kinds().isEmpty() || node.kinds().contains(kind));
+        return node.host() && node.mayRun(kind);
     }
 
     boolean hasCapacity(long bytes) {

@@ -83,12 +83,7 @@ public final class Planner {
     }
 
     private Placement placement(Group group) {
-        Set<String> voters = new TreeSet<>(group.voters());
-        group.move().ifPresent(move -> {
-            voters.remove(move.from());
-            voters.add(move.to());
-        });
-        return new Placement(group, known(voters), candidates(group, /* isUp= */ true));
+        return new Placement(group, known(group.votersAfterMove()), candidates(group, /* isUp= */ true));
     }
 
     private List<Host> candidates(Group group, boolean isUp) {

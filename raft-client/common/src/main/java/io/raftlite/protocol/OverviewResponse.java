@@ -3,6 +3,8 @@ package io.raftlite.protocol;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** All nodes and all groups of a cluster, combined from what the nodes that respond say about themselves. */
 public record OverviewResponse(List<Node> nodes, List<Group> groups) {
@@ -31,7 +33,12 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
             boolean host,
             List<String> kinds,
             OptionalLong freeBytes,
-            OptionalLong availableBytes) {}
+            OptionalLong availableBytes) {
+        /** Returns whether its program may have this kind. If its kinds are unknown, the catalog decides. */
+        public boolean mayRun(String kind) {
+            return kinds.isEmpty() || kinds.contains(kind);
+        }
+    }
 
     /**
      * A group.
@@ -57,6 +64,16 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
         /** Returns the ids of the nodes that vote in it. */
         public List<String> voters() {
             return replicas.stream().filter(Replica::voter).map(Replica::node).toList();
+        }
+
+        /** Returns the sorted ids of the nodes that vote in it once its move, if any, is done. */
+        public Set<String> votersAfterMove() {
+            Set<String> voters = new TreeSet<>(voters());
+            move.ifPresent(open -> {
+                voters.remove(open.from());
+                voters.add(open.to());
+            });
+            return voters;
         }
     }
 
