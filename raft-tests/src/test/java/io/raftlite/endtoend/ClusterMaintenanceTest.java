@@ -199,7 +199,10 @@ class ClusterMaintenanceTest {
 
             for (int round = 0; round < KILLS; round++) {
                 RunningProcess process = cluster.start(laggard);
-                process.awaitLine("a snapshot that is fetched", line -> line.contains("fetches the snapshot"));
+                // A node that was killed between its install and its response needs no other snapshot.
+                cluster.await(
+                        "a snapshot that is fetched",
+                        () -> process.text().contains("fetches the snapshot") || hasCaughtUp(cluster, laggard, leader));
                 synchronized (this) {
                     wait(1 + random.nextInt(700));
                 }
@@ -208,10 +211,10 @@ class ClusterMaintenanceTest {
                 long reached = index(cluster, leader, "lastLogIndex");
                 fill(cluster, leader, 60, 20_000);
                 // If the download had finished, the leader keeps the log after it until the node has been unreachable
-                // for a while.
-                cluster.await("the log to be cut behind the node", () -> {
+                // for a while. If not, it keeps the snapshot and the log for minutes, so that the download can resume.
+                cluster.await("the node to need a snapshot", () -> {
                     writeAgain(cluster, leader);
-                    return index(cluster, leader, "firstLogIndex") > reached + 1;
+                    return offersSnapshot(cluster, leader) || index(cluster, leader, "firstLogIndex") > reached + 1;
                 });
             }
             cluster.start(laggard);
@@ -222,6 +225,18 @@ class ClusterMaintenanceTest {
             cluster.awaitLeader();
             assertThat(cluster.value(laggard, "key19")).as("seed " + seed).hasSize(20_000);
         }
+    }
+
+    private static boolean hasCaughtUp(RealCluster cluster, String name, String leader) {
+        return cluster.status(name)
+                .filter(status -> status.get("appliedIndex").getAsLong() >= index(cluster, leader, "commitIndex"))
+                .isPresent();
+    }
+
+    private static boolean offersSnapshot(RealCluster cluster, String leader) {
+        return cluster.status(leader).orElseThrow().getAsJsonArray("members").asList().stream()
+                .map(member -> member.getAsJsonObject().get("installing"))
+                .anyMatch(installing -> installing != null && installing.getAsBoolean());
     }
 
     private static long index(RealCluster cluster, String name, String field) {
