@@ -108,6 +108,10 @@ final class Candidate extends Role {
     private void grantedBy(NodeId voter, long incarnation) {
         granted.put(voter, incarnation);
         if (isVoteDurable && server.recovery().isElectedBy(granted::containsKey)) {
+            if (transfer) {
+                // The cluster has not failed, so the time of this election counts too.
+                server.logClock().advance(server.term() - 1, server.now());
+            }
             server.becomeLeader(granted);
         }
     }

@@ -290,6 +290,7 @@ final class Follower extends Role {
         lostLeader = NodeId.NONE;
         contactNanos = server.now();
         restartTimer(contactNanos);
+        server.logClock().advance(server.term(), contactNanos);
         server.eligibility().contacted(contactNanos);
         reads.resendIfOverdue(leader, contactNanos);
         return true;
@@ -326,6 +327,7 @@ final class Follower extends Role {
         for (Entry entry : request.entries()) {
             appendIfAbsent(entry);
         }
+        server.logClock().advance(server.term(), contactNanos);
         long match = request.lastIndex();
         verifiedIndex = Math.max(verifiedIndex, match);
         server.commitTo(Math.min(request.leaderCommit(), match));
@@ -397,6 +399,7 @@ final class Follower extends Role {
     @Override
     void wake(long now, NodeId cause) {
         contactNanos = now;
+        server.logClock().advance(server.term(), now);
         restartTimer(now);
         if (!cause.equals(leader)) {
             server.outbox()

@@ -53,7 +53,7 @@ final class Leader extends Role {
         super(server);
         this.reads = new ReadQueue();
         this.sinceNanos = server.now();
-        this.sinceTimeMillis = server.log().lastTimeMillis();
+        this.sinceTimeMillis = server.logClock().lastContactMillis();
         Jump jump = server.jump();
         this.noOpIndex = (jump == null ? server.log().lastIndex() : jump.index()) + 1;
         this.membership = membership();
@@ -237,6 +237,7 @@ final class Leader extends Role {
     }
 
     private void heartbeat(long now) {
+        server.logClock().advance(server.term(), now);
         reads.beginRound();
         heartbeatDeadlineNanos = now + server.heartbeatNanos();
         latestHeartbeatNanos = now + longestHeartbeatGapNanos();
@@ -380,8 +381,9 @@ final class Leader extends Role {
         return new RaftException.Overloaded("the log jumps to a higher index; try again shortly");
     }
 
-    /** Returns the log time for a new entry: that of the last entry at the election, plus the time since then. */
-    private long logTimeMillis() {
+    /** Returns the log time for a new entry: the time at which the last leader was lost, plus the time since the election. */
+    @Override
+    long logTimeMillis() {
         return sinceTimeMillis + ServerLogger.millis(server.now() - sinceNanos);
     }
 
@@ -461,7 +463,22 @@ final class Leader extends Role {
                     target + " is no voter; voters are "
                             + server.configuration().voters());
         } else {
+            appendTimeIfIdle();
             transfer.begin(request, target);
+        }
+    }
+
+    /**
+     * Appends a no-op with the present log time before a transfer. The target may have restarted since the last entry, or run a
+     * release without a {@link LogClock}.
+     */
+    private void appendTimeIfIdle() {
+        long idleMillis = logTimeMillis() - server.log().lastTimeMillis();
+        if (idleMillis >= server.config().electionTimeout().toMillis()
+                && transferTarget().isNone()
+                && server.jump() == null
+                && !server.founding().isInProgress()) {
+            server.append(Entry.noOp(server.nextId(), logTimeMillis()));
         }
     }
 

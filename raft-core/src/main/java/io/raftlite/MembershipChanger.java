@@ -140,7 +140,7 @@ final class MembershipChanger {
         boolean keepsId = hasLogId() || next.recoveries() > 0;
         Configuration configuration = keepsId ? next : next.withLogId(LogId.original(next.members(), server.term()));
         server.append(Entry.of(
-                server.nextId(), server.log().lastTimeMillis(), Entry.Type.CONFIGURATION, configuration.encode()));
+                server.nextId(), server.role().logTimeMillis(), Entry.Type.CONFIGURATION, configuration.encode()));
     }
 
     /** Returns whether the leader's no-op and the latest configuration are committed. */

@@ -434,6 +434,14 @@ public final class Raft {
         return server.term() == term && server.roleName() == Status.RoleName.LEADER;
     }
 
+    /**
+     * Returns the present log time: at the leader, the time that a new entry would get. Another server estimates it from its last
+     * entry and the time since it has had that entry.
+     */
+    public long logTimeMillis() {
+        return server.role().logTimeMillis();
+    }
+
     /** Returns the last index above the commit index whose entry may meet a condition; 0 if there is none. */
     public long lastUncommitted(Predicate<Entry> condition) {
         return server.log().lastAbove(server.commitIndex(), condition);

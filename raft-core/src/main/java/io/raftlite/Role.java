@@ -227,4 +227,11 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
 
     @Override
     public void on(ReadIndexResponse response) {}
+
+    /** See {@link Raft#logTimeMillis}. */
+    long logTimeMillis() {
+        return leader().isNone()
+                ? server.logClock().lastContactMillis()
+                : server.logClock().nowMillis();
+    }
 }

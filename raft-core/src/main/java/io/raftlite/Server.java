@@ -34,6 +34,7 @@ final class Server {
     private final Recovery recovery;
     private final ElectionEligibility eligibility;
     private final Quiescence quiescence;
+    private final LogClock logClock;
     private final Invariants invariants = new Invariants(this);
     private final SnapshotTracker snapshots;
     private final List<Ready.Load> loads = new ArrayList<>();
@@ -68,6 +69,7 @@ final class Server {
         this.jump = Jump.of(recovered);
         this.eligibility = new ElectionEligibility(this);
         this.quiescence = new Quiescence(this);
+        this.logClock = new LogClock(this);
         this.snapshots = new SnapshotTracker(this, recovered.base());
         this.term = recovered.hardState().term();
         this.votedFor = recovered.hardState().votedFor();
@@ -130,6 +132,7 @@ final class Server {
         this.jump = other.jump;
         this.eligibility = other.eligibility.copy(this);
         this.quiescence = other.quiescence.copy(this);
+        this.logClock = other.logClock.copy(this);
         this.snapshots = other.snapshots.copy(this);
         this.role = other.role.copy(this);
     }
@@ -163,6 +166,7 @@ final class Server {
         outbox.hash(hash);
         proposals.hash(hash);
         quiescence.hash(hash, now);
+        logClock.hash(hash, now);
         role.hash(hash, now);
     }
 
@@ -582,6 +586,10 @@ final class Server {
 
     Quiescence quiescence() {
         return quiescence;
+    }
+
+    LogClock logClock() {
+        return logClock;
     }
 
     Quorum quorum() {

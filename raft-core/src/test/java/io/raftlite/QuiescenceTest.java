@@ -252,6 +252,7 @@ class QuiescenceTest {
 
         leader.raft.transferLeadership(1, NodeId.NONE);
         leader.endIteration();
+        leader.sent(AppendRequest.class).forEach(leader::accept);
 
         assertThat(leader.sent(Message.TimeoutNow.class)).hasSize(1);
     }

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -30,17 +31,22 @@ final class SafetyChecker implements Observer {
     /**
      * The first entry seen with an index and term, and the term before it. If all servers agree on both, their logs are
      * equal up to that entry, by induction.
+     *
+     * @param idleMillis how long its leader had written no entry and no snapshot, by the leader's clock
      */
-    private record KnownEntry(Entry entry, long previousTerm) {}
+    private record KnownEntry(Entry entry, long previousTerm, long idleMillis) {}
 
     private final Map<NodeId, SimServer> servers;
     private final CommittedLog committedLog;
+    private final Function<NodeId, SimClock> clocks;
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<EntryId, KnownEntry> knownEntries = new HashMap<>();
     private final Map<NodeId, Long> served = new HashMap<>();
+    private final Map<NodeId, Long> lastWriteNanos = new HashMap<>();
     private boolean isRetired;
 
-    SafetyChecker(Map<NodeId, SimServer> servers, CommittedLog committedLog) {
+    SafetyChecker(Map<NodeId, SimServer> servers, CommittedLog committedLog, Function<NodeId, SimClock> clocks) {
+        this.clocks = clocks;
         this.servers = servers;
         this.committedLog = committedLog;
     }
@@ -60,9 +66,14 @@ final class SafetyChecker implements Observer {
         if (isRetired) {
             return;
         }
+        long now = clocks.apply(server).nanoTime();
+        long idleMillis = Math.max(0, now - lastWriteNanos.getOrDefault(server, now)) / 1_000_000;
+        if (!persist.entries().isEmpty() || persist.install().isPresent()) {
+            lastWriteNanos.put(server, now);
+        }
         for (Entry entry : persist.entries()) {
             long previousTerm = storage.term(entry.index() - 1);
-            KnownEntry known = knownEntries.putIfAbsent(entry.id(), new KnownEntry(entry, previousTerm));
+            KnownEntry known = knownEntries.putIfAbsent(entry.id(), new KnownEntry(entry, previousTerm, idleMillis));
             require(
                     known == null || (known.entry.equals(entry) && known.previousTerm == previousTerm),
                     () -> "log matching: two logs hold different entries, or follow different ones, at " + entry.id());
@@ -224,8 +235,8 @@ final class SafetyChecker implements Observer {
     }
 
     /**
-     * Checks that the timestamps of entries never fall, and that a new leader's first entry has the time of the entry
-     * before it.
+     * Checks that the timestamps of entries never fall, and that a new leader adds no more time than has passed since it got the
+     * entry before its first one. Otherwise a lease that this entry renews could expire early.
      */
     private void requireLogTime(Entry entry) {
         long before =
@@ -234,8 +245,10 @@ final class SafetyChecker implements Observer {
                 && !CommittedLog.announcesJump(entry)
                 && !committedLog.isJumpTarget(entry.index() - 1)
                 && (entry.index() == 1 || committedLog.entry(entry.index() - 1).term() < entry.term());
+        KnownEntry known = knownEntries.get(entry.id());
+        long latest = isFirst ? before + (known == null ? 0 : known.idleMillis) : Long.MAX_VALUE;
         require(
-                isFirst ? entry.timeMillis() == before : entry.timeMillis() >= before,
+                before <= entry.timeMillis() && entry.timeMillis() <= latest,
                 () -> "log time continues from the last entry: " + entry.id() + " has " + entry.timeMillis()
                         + " ms, and the entry before it " + before + " ms");
     }

@@ -66,7 +66,7 @@ public final class Simulation {
         this.maxRecentKeys = builder.maxRecentKeys;
         this.machines = new SimMachines(resources, builder.machine, builder.earlier, seed, builder.ids);
         this.committedLog = new CommittedLog(builder.initial, machines.model(), builder.snapshotsMayDiffer);
-        this.checker = new SafetyChecker(servers, committedLog);
+        this.checker = new SafetyChecker(servers, committedLog, this::processClock);
         this.coverage = new Coverage(servers);
         // The checker comes last, so that the others have seen an event before a violation ends the run.
         this.observers =
@@ -94,6 +94,12 @@ public final class Simulation {
         return builder.host.isPresent()
                 ? builder.host.get().open(this, server, config)
                 : Optional.of(new ReplicaProcess(this, server, config, fetcher));
+    }
+
+    /** Returns the clock that the process of a server reads. All groups of a host read the clock of its first group. */
+    private SimClock processClock(NodeId id) {
+        return builder.sibling.map(other -> other.processClock(id)).orElseGet(() -> server(id)
+                .clock());
     }
 
     /** Returns whether a {@link SimProcess.Host} runs the processes, which then forward commands to their leader. */

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A server gets an entry of a deposed leader, then a snapshot that replaces it, and leads next. The entry has a later
- * time than the snapshot, because log time stands still until another server leads.
+ * time than the snapshot, because the clock of that leader is fast.
  */
 final class LogTimeScenario {
     private LogTimeScenario() {}
@@ -22,7 +22,8 @@ final class LogTimeScenario {
         SimServer old = cluster.awaitLeader();
         List<NodeId> others = cluster.othersThan(old.id());
         SimServer late = cluster.server(others.get(0).value());
-        cluster.run(Duration.ofSeconds(3));
+        old.clock().drift(200_000);
+        cluster.run(Duration.ofSeconds(30));
         cluster.network().partition(List.of(old.id(), late.id()), others.subList(1, 4));
         var unusedEntry = old.submit(ByteBuffer.allocate(1));
         cluster.awaitUntil(

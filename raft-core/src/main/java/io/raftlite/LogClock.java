@@ -1,0 +1,73 @@
+package io.raftlite;
+
+/**
+ * Measures the log time that has passed since the last entry, so that a new leader does not lose the time in which the cluster was
+ * idle.
+ *
+ * <pre>
+ *   last entry arrives      heartbeats, or quiescence      last contact     no leader     elected
+ *   time 100 ─────────────────────── 12,000 ms ───────────────────┤        not counted    time 12,100
+ * </pre>
+ *
+ * <p>Leases rest on one rule: between two entries, no more log time passes than real time. The measurement begins when this server
+ * has its last entry, which is after a leader has stamped it. So the next entry keeps that rule. A time that was measured from an
+ * earlier entry would not: another leader may have stamped the last one with a clock that had lost time.
+ *
+ * <p>Nothing here is durable. After a restart, the measurement begins with the first contact.
+ */
+final class LogClock {
+    private final Server server;
+
+    /** The entry from which the time is measured. */
+    private EntryId entry = EntryId.ZERO;
+
+    private long sinceNanos;
+    private long elapsedNanos;
+
+    LogClock(Server server) {
+        this.server = server;
+    }
+
+    LogClock copy(Server copyOfServer) {
+        LogClock copy = new LogClock(copyOfServer);
+        copy.entry = entry;
+        copy.sinceNanos = sinceNanos;
+        copy.elapsedNanos = elapsedNanos;
+        return copy;
+    }
+
+    void hash(StateHash hash, long now) {
+        boolean isMeasuring = isMeasuring();
+        hash.add(isMeasuring ? now - sinceNanos : 0).add(isMeasuring ? elapsedNanos : 0);
+    }
+
+    /** Records that the leader of {@code term} has led until now. */
+    void advance(long term, long now) {
+        EntryId last = server.log().lastId();
+        if (last.term() != term) {
+            // There was no leader for some of the time since that entry.
+            return;
+        }
+        if (!last.equals(entry)) {
+            entry = last;
+            sinceNanos = now;
+        }
+        elapsedNanos = now - sinceNanos;
+    }
+
+    /** Returns the log time at the last contact with a leader. */
+    long lastContactMillis() {
+        return server.log().lastTimeMillis() + (isMeasuring() ? ServerLogger.millis(elapsedNanos) : 0);
+    }
+
+    /** Returns the present log time, provided that the leader of this term still leads. */
+    long nowMillis() {
+        return isMeasuring() && entry.term() == server.term()
+                ? server.log().lastTimeMillis() + ServerLogger.millis(server.now() - sinceNanos)
+                : lastContactMillis();
+    }
+
+    private boolean isMeasuring() {
+        return entry.index() > 0 && entry.equals(server.log().lastId());
+    }
+}
