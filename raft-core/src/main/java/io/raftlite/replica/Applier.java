@@ -219,10 +219,24 @@ final class Applier {
         }
     }
 
-    Applied query(ByteBuffer query, long term) {
+    /** Returns a copy of the state machine's timer, after the entry {@code last}. */
+    Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(EntryId last) {
+        try {
+            return Objects.requireNonNull(machine.scheduledCommand(), "scheduledCommand returned null")
+                    .map(timer -> new ScheduledCommand<>(
+                            timer.deadlineMillis(), ByteBuffer.wrap(StoredResult.copy(timer.command()))));
+        } catch (RuntimeException | Error cause) {
+            failed = true;
+            throw new ApplyFailedException(last, cause);
+        }
+    }
+
+    /** @param askedMillis the log time when the query arrived */
+    Applied query(ByteBuffer query, long askedMillis, long term) {
         requireNotFailed(new EntryId(appliedIndex, term));
-        ByteBuffer result =
-                Objects.requireNonNull(machine.query(query.slice().asReadOnlyBuffer()), "query returned null");
+        ByteBuffer result = Objects.requireNonNull(
+                machine.query(Math.max(askedMillis, timeMillis), query.slice().asReadOnlyBuffer()),
+                "query returned null");
         // A database is ahead while its commands are replayed, and the result has the index of the state that it shows.
         long index =
                 database.isPresent() ? Math.max(appliedIndex, database.get().commitIndex()) : appliedIndex;

@@ -7,6 +7,7 @@ import io.raftlite.RaftException;
 import io.raftlite.Ready;
 import io.raftlite.SnapshotMeta;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,6 +38,7 @@ final class ApplyQueue {
     private final CommitLogger commits;
     private final ProposalBatcher proposals;
     private final IdempotencyKeyFilter keys;
+    private final TimerProposer timers;
     private final Requests requests;
     private final CompletionBatch completions;
     private final Consumer<Throwable> halt;
@@ -66,6 +68,7 @@ final class ApplyQueue {
             CommitLogger commits,
             ProposalBatcher proposals,
             IdempotencyKeyFilter keys,
+            TimerProposer timers,
             Requests requests,
             CompletionBatch completions,
             Consumer<Throwable> halt) {
@@ -78,6 +81,7 @@ final class ApplyQueue {
         this.commits = commits;
         this.proposals = proposals;
         this.keys = keys;
+        this.timers = timers;
         this.requests = requests;
         this.completions = completions;
         this.halt = halt;
@@ -175,13 +179,18 @@ final class ApplyQueue {
         snapshots.applying(bytes);
         givenToApplier = last;
         jumpIndex = 0;
+        Entry lastEntry = entries.get(entries.size() - 1);
+        boolean isOwnEntry = raft.leadsIn(lastEntry.term());
         onApplier(() -> {
             // The futures are completed before the loop is notified, so that commands which clients send in reaction
             // join the next batch.
             applier.apply(entries, waiting, workers.completer());
             Sessions.Usage remembered = applier.usage();
             boolean needsSnapshot = applier.needsSnapshot();
+            Optional<ScheduledCommand<ByteBuffer>> timer =
+                    isOwnEntry ? applier.scheduledCommand(lastEntry.id()) : Optional.empty();
             workers.loop().execute(() -> {
+                timers.applied(lastEntry, timer);
                 usage = remembered;
                 if (needsSnapshot) {
                     snapshots.makeDue();

@@ -355,8 +355,19 @@ public final class DurableState implements StateMachine {
     /** Executes a query on this thread. A node runs it in a view on another thread instead. */
     @Override
     public ByteBuffer query(ByteBuffer query) {
+        return query(latestTimeMillis, query);
+    }
+
+    @Override
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
         requireNotFailed();
-        return machine.query(query);
+        return machine.query(timeMillis, query);
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        requireNotFailed();
+        return machine.scheduledCommand();
     }
 
     /** Returns nothing to write: the state stays in the database. */

@@ -21,8 +21,15 @@ import java.util.function.BiConsumer;
 public interface DurableStateMachine extends StateMachine {
     /** The state after one commit, such as a read transaction. It is used by one thread at a time, while commands are applied. */
     interface View {
-        /** Executes a query. An exception fails only this query. */
-        ByteBuffer query(ByteBuffer query) throws Exception;
+        /** Executes a query. An exception fails only this query. Implement either this method or the one with the time. */
+        default ByteBuffer query(ByteBuffer query) throws Exception {
+            throw new UnsupportedOperationException(getClass().getName() + " implements neither query method");
+        }
+
+        /** Executes a query that needs {@linkplain StateMachine#query(long, ByteBuffer) the log time}. */
+        default ByteBuffer query(long timeMillis, ByteBuffer query) throws Exception {
+            return query(query);
+        }
 
         /**
          * Returns bytes that are equal for equal states, such as a hash of all rows in the order of their keys. They must not
@@ -94,13 +101,19 @@ public interface DurableStateMachine extends StateMachine {
     /** Closes the database, and drops the changes since the last commit. No view, copy or snapshot is in use. */
     void close() throws Exception;
 
-    /** Executes a query in a view of its own. The node does not call this method. */
+    /** Executes a query in a view of its own, at the log time 0. The node does not call this method. */
     @Override
     default ByteBuffer query(ByteBuffer query) {
+        return query(0, query);
+    }
+
+    /** Executes a query in a view of its own. The node does not call this method. */
+    @Override
+    default ByteBuffer query(long timeMillis, ByteBuffer query) {
         try {
             View view = view();
             try {
-                return ByteBuffer.wrap(StoredResult.copy(view.query(query)));
+                return ByteBuffer.wrap(StoredResult.copy(view.query(timeMillis, query)));
             } finally {
                 view.close();
             }

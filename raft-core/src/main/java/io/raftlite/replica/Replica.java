@@ -91,6 +91,7 @@ public final class Replica {
     private final IdempotencyKeyFilter keys;
     private final SessionMemory memory;
     private final SubmissionQueue submissions;
+    private final TimerProposer timers;
     private final Runnable tick = this::doTick;
     private final Runnable flush = this::doFlush;
     private @Nullable Throwable halted;
@@ -152,6 +153,7 @@ public final class Replica {
         this.keys = new IdempotencyKeyFilter(raft, clock, proposals, memory);
         this.submissions =
                 new SubmissionQueue(config, raft, clock, machine, keys, memory, proposals, requests, completions);
+        this.timers = new TimerProposer(config, raft, clock, machine, proposals, requests);
         this.commits = new CommitLogger(config.name(), config.hidesCommands(), clock, raft::status, lines);
         this.queue = new ApplyQueue(
                 config,
@@ -163,6 +165,7 @@ public final class Replica {
                 commits,
                 proposals,
                 keys,
+                timers,
                 requests,
                 completions,
                 this::halt);
@@ -304,6 +307,24 @@ public final class Replica {
     /** Returns the log time of the last entry that the state machine has got. Thread-safe. */
     public long logTimeMillis() {
         return keys.lastEntryMillis();
+    }
+
+    /** See {@link Raft#logTimeMillis}. */
+    public long presentLogTimeMillis() {
+        return raft.logTimeMillis();
+    }
+
+    /**
+     * Appends a no-op if this server leads and its state machine has a timer. Call it before the only voter stops, so that the time
+     * since the last entry still counts after the restart. A transfer of leadership does that by itself.
+     */
+    public void persistLogTime(CompletableFuture<Applied> future) {
+        ifAccepted(future, () -> {
+            if (!timers.persistLogTime(future)) {
+                Status status = raft.status();
+                completions.complete(future, new Applied(ByteBuffer.allocate(0), status.appliedIndex(), status.term()));
+            }
+        });
     }
 
     /** Submits a command without identification: if it is sent again, it is applied again. */
@@ -468,7 +489,8 @@ public final class Replica {
      */
     public void read(ByteBuffer query, Consistency consistency, long minIndex, CompletableFuture<Applied> future) {
         ifAccepted(future, () -> {
-            Requests.ReadTask task = (applier, term) -> applier.query(query, term);
+            long nowMillis = raft.logTimeMillis();
+            Requests.ReadTask task = (applier, term) -> applier.query(query, nowMillis, term);
             Requests.Open request = requests.add(future, task, minIndex, deadlineNanos());
             switch (consistency) {
                 case STALE -> queue.read(minIndex, request);
@@ -573,6 +595,7 @@ public final class Replica {
             return;
         }
         submissions.resume();
+        timers.proposeIfDue();
         proposals.propose();
         dispatcher.dispatch(raft.ready());
         queue.serveReads();
@@ -590,7 +613,8 @@ public final class Replica {
         }
         Requests.Open oldest = requests.oldest();
         long expiry = Math.min(submissions.deadlineNanos(), oldest == null ? Long.MAX_VALUE : oldest.deadlineNanos());
-        return Math.min(raft.nextDeadlineNanos(), Math.min(expiry, commits.deadlineNanos()));
+        long work = Math.min(timers.deadlineNanos(), commits.deadlineNanos());
+        return Math.min(raft.nextDeadlineNanos(), Math.min(expiry, work));
     }
 
     /** Returns the current status; a halted server neither leads nor follows. */

@@ -3,6 +3,7 @@ package io.raftlite.replica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * The replicated application state, changed by commands in the order of the log.
@@ -40,7 +41,7 @@ public interface StateMachine {
      * node calls this method; by default, it calls the other one.
      *
      * <p>The time is part of the log, so it is the same on every server, and never decreases. It runs like a clock while
-     * there is a leader, and stands still between two leaders. It is not the time of day: compare it only with other
+     * there is a leader, also through a transfer of leadership, and stands still while a failed leader is replaced. It is not the time of day: compare it only with other
      * times of this log.
      *
      * @param timeMillis when the command was added to the log
@@ -53,8 +54,39 @@ public interface StateMachine {
      * Executes a query without changing the state. An exception fails only this query: a
      * {@link io.raftlite.RaftException} reaches the caller unchanged, such as {@code Overloaded} if there is no memory
      * for another result; any other becomes {@code Rejected}.
+     *
+     * <p>Implement either this method or {@linkplain #query(long, ByteBuffer) the one with the time}.
      */
-    ByteBuffer query(ByteBuffer query);
+    default ByteBuffer query(ByteBuffer query) {
+        throw new UnsupportedOperationException(getClass().getName() + " implements neither query method");
+    }
+
+    /**
+     * Executes a query, like {@link #query(ByteBuffer)}, for a machine that also needs the time. The node calls this method; by
+     * default, it calls the other one.
+     *
+     * @param timeMillis the present log time, as this server estimates it; at least that of the last applied command. It is not in
+     *     the log, and a command in flight may have an earlier one. So use it to report an age or a remaining time, and let a
+     *     command decide that something has expired
+     */
+    default ByteBuffer query(long timeMillis, ByteBuffer query) {
+        return query(query);
+    }
+
+    /**
+     * Returns the machine's next timer, if it has one: the earliest deadline in its state, and the command to apply then. When
+     * the log time reaches the deadline, the leader submits that command, and every server applies it like any other. It is
+     * submitted once, also if the leader changes.
+     *
+     * <p>A client's command may enter the log first, and cancel the deadline. So the command should mean "do what is due now". It
+     * must remove the deadlines that it has handled, or it is submitted again.
+     *
+     * <p>Must depend only on the state, and not change it. Only the leader calls it, on the thread of {@link #apply}, after each
+     * batch of commands, so it must be fast. An exception halts the node.
+     */
+    default Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return Optional.empty();
+    }
 
     /**
      * Throws {@link IllegalArgumentException} if the command can never be applied, so that it does not enter the log.

@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.io.OutputStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,22 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     }
 
     /**
+     * Executes a query that needs {@linkplain StateMachine#query(long, ByteBuffer) the present log time}. By default, it calls
+     * {@link #query(Object)}.
+     */
+    protected R query(long nowMillis, C query) {
+        return query(query);
+    }
+
+    /**
+     * Returns the earliest deadline in the state, and the command that the leader submits then. By default, there is none. {@link
+     * StateMachine#scheduledCommand} has the rules.
+     */
+    protected Optional<ScheduledCommand<C>> nextTimer() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns the current state, quickly, because the next command waits for it. Later commands must not change it, so copy
      * what they do change, into collections with the same order. It is also called once before the first command.
      */
@@ -126,7 +144,18 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     @Override
     public final ByteBuffer query(ByteBuffer query) {
-        return results.encode(FormatResolver.require(query(commands.decode(query)), "the result of query"));
+        return query(timeMillis, query);
+    }
+
+    @Override
+    public final ByteBuffer query(long nowMillis, ByteBuffer query) {
+        return results.encode(FormatResolver.require(query(nowMillis, commands.decode(query)), "the result of query"));
+    }
+
+    @Override
+    public final Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return FormatResolver.require(nextTimer(), "the result of nextTimer")
+                .map(timer -> new ScheduledCommand<>(timer.deadlineMillis(), commands.encode(timer.command())));
     }
 
     @Override

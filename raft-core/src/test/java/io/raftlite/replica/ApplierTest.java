@@ -209,8 +209,8 @@ class ApplierTest {
         List<CompletableFuture<Applied>> results = futures(3);
 
         reusing.apply(entries, results, Runnable::run);
-        Applied first = reusing.query(bytes("d"), 1);
-        reusing.query(bytes("e"), 1);
+        Applied first = reusing.query(bytes("d"), 0, 1);
+        reusing.query(bytes("e"), 0, 1);
 
         assertThat(results)
                 .extracting(result -> TestReplica.text(result.getNow(null).result()))
@@ -342,7 +342,7 @@ class ApplierTest {
 
     private void assertNothingRuns() {
         assertThatThrownBy(() -> apply(new Origin.Anonymous(), "a")).isInstanceOf(Applier.ApplyFailedException.class);
-        assertThatThrownBy(() -> applier.query(bytes("all"), 1)).isInstanceOf(Applier.ApplyFailedException.class);
+        assertThatThrownBy(() -> applier.query(bytes("all"), 0, 1)).isInstanceOf(Applier.ApplyFailedException.class);
         assertThatThrownBy(() -> applier.capture(new RecentKeys())).isInstanceOf(Applier.ApplyFailedException.class);
         assertThat(journal.commands).isEmpty();
     }

@@ -47,6 +47,10 @@ class WaitingReadsTest {
 
     private static Requests.Open read(long id) {
         return new Requests.Open(
-                id, new CompletableFuture<>(), (applier, term) -> applier.query(TestReplica.bytes("all"), term), 0, 0);
+                id,
+                new CompletableFuture<>(),
+                (applier, term) -> applier.query(TestReplica.bytes("all"), 0, term),
+                0,
+                0);
     }
 }

@@ -9,6 +9,7 @@ import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.http.AdmissionFilter;
 import io.raftlite.node.http.HttpServer;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.replica.Replica;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -164,9 +165,13 @@ final class Shutdown {
         for (Group group : groups) {
             Status status = group.engine.status();
             // A group that has halted sends nothing any more.
-            if (!group.lifecycle.isStopping()
-                    && status.isLeader()
-                    && status.configuration().voters().size() > 1) {
+            if (group.lifecycle.isStopping() || !status.isLeader()) {
+                continue;
+            }
+            if (status.configuration().voters().size() == 1) {
+                // The only voter is its own successor, after its restart.
+                successors.add(group.engine.call(Replica::persistLogTime).thenApply(persisted -> status));
+            } else {
                 // If no node takes leaderships, the core chooses: any voter is better than an election.
                 NodeId successor = willing.of(group.engine, 0);
                 successors.add(group.engine.await(

@@ -42,7 +42,7 @@ class NodeStateMachineTest {
     }
 
     private String value() {
-        return StandardCharsets.UTF_8.decode(machine.query(Query.get("k"))).toString();
+        return StandardCharsets.UTF_8.decode(machine.query(0, Query.get("k"))).toString();
     }
 
     @Test
@@ -52,7 +52,7 @@ class NodeStateMachineTest {
 
         apply(6, "SET k=before");
         apply(9, "SET k=after");
-        machine.query(taskQuery);
+        machine.query(0, taskQuery);
 
         assertThat(values).singleElement().asString().contains("before");
     }
@@ -64,7 +64,7 @@ class NodeStateMachineTest {
         ByteBuffer taskQuery = machine.taskQuery(7, () -> values.add(value()));
 
         apply(9, "SET k=after");
-        machine.query(taskQuery);
+        machine.query(0, taskQuery);
 
         assertThat(values).isEmpty();
     }
@@ -76,7 +76,7 @@ class NodeStateMachineTest {
         isDiskFull = true;
 
         assertThatThrownBy(() -> machine.validate(command)).isSameAs(OutOfResourceErrors.DISK);
-        assertThat(machine.query(NodeStateMachine.BARRIER).remaining()).isZero();
+        assertThat(machine.query(0, NodeStateMachine.BARRIER).remaining()).isZero();
     }
 
     @Test

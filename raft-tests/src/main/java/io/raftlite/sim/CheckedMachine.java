@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.replica.DurableState;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.DataInputStream;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Wraps a server's state machine, and reports its calls to the {@link SafetyChecker}. Its snapshots contain the index
@@ -40,8 +42,13 @@ final class CheckedMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
-        return inner.query(query);
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return inner.scheduledCommand();
+    }
+
+    @Override
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
+        return inner.query(timeMillis, query);
     }
 
     @Override

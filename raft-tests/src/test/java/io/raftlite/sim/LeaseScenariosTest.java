@@ -38,7 +38,6 @@ class LeaseScenariosTest {
                 .machine(() -> new SimulatedStore(10_000, changeLog))
                 .config(config -> config.snapshotBytes(500).logCacheBytes(400))
                 .start();
-        ExpiryTask.begin(cluster);
     }
 
     private void open(SimServer leader, Duration ttl) {
@@ -81,7 +80,7 @@ class LeaseScenariosTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
-    void an_idle_lease_lives_longer_by_a_few_seconds_at_most_when_its_leader_fails(long seed) {
+    void an_idle_lease_lives_longer_by_one_election_at_most_when_its_leader_fails(long seed) {
         start(3, seed);
         SimServer leader = cluster.awaitLeader();
         Duration ttl = Duration.ofSeconds(20);
@@ -92,8 +91,7 @@ class LeaseScenariosTest {
         leader.crash();
         cluster.awaitUntil("the lease ends", () -> endedNanos > 0);
 
-        assertThat(Duration.ofNanos(endedNanos - opened))
-                .isBetween(ttl, ttl.plusSeconds(5).plus(ELECTION));
+        assertThat(Duration.ofNanos(endedNanos - opened)).isBetween(ttl, ttl.plus(ELECTION));
     }
 
     @Test
@@ -115,7 +113,7 @@ class LeaseScenariosTest {
     }
 
     /**
-     * Log time stands still until another server leads, but not at the deposed leader: the entries that it still adds
+     * The clock of the deposed leader is fast, so the entries that it still adds
      * have a later time than those of its successor.
      */
     @Test
@@ -124,7 +122,8 @@ class LeaseScenariosTest {
         SimServer old = cluster.awaitLeader();
         List<NodeId> others = cluster.othersThan(old.id());
         SimServer late = cluster.server(others.get(0));
-        cluster.run(Duration.ofSeconds(4));
+        old.clock().drift(200_000);
+        cluster.run(Duration.ofSeconds(30));
         cluster.network().partition(List.of(old.id(), late.id()), others.subList(1, 4));
         var unused = old.submit(WordListMachine.bytes("SET lost=1"));
         cluster.awaitUntil(

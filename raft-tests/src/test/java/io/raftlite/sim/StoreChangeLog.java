@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.kv.KeyValueMachine;
+import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
 import java.nio.ByteBuffer;
@@ -59,7 +60,7 @@ final class StoreChangeLog implements SimulatedStore.Listener {
     private void add(long index, long timeMillis, ByteBuffer command) {
         changes = new ArrayList<>();
         // First apply an empty command at the same time: the keys that it changes have expired.
-        var unusedResult = model.apply(index, timeMillis, SimulatedStore.TIME_PASSES.duplicate());
+        var unusedResult = model.apply(index, timeMillis, LeaseCommand.renew(List.of()));
         int expired = changes.size();
         var unused = model.apply(index, timeMillis, command.duplicate());
         effects.put(index, new CommandEffect(expired, changes));

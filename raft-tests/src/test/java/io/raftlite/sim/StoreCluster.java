@@ -30,7 +30,6 @@ final class StoreCluster {
         }
         this.plan = RunPlan.of(seed);
         this.nemesis = new Nemesis(world, plan, areClocksSteady);
-        ExpiryTask.begin(world);
     }
 
     Simulation world() {

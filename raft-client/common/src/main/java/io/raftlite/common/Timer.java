@@ -86,15 +86,6 @@ public final class Timer {
         return open;
     }
 
-    /**
-     * Returns a delay between 0.5 and 1.5 times {@code pause} that ends on a multiple of it. Tasks that repeat with the same
-     * period are then due together, and wake their threads once.
-     */
-    public static Duration aligned(Duration pause) {
-        long nanos = pause.toNanos();
-        return Duration.ofNanos(nanos + nanos / 2 - Math.floorMod(System.nanoTime() + nanos / 2, nanos));
-    }
-
     /** Runs a task whose failure must not keep others from running, and logs that failure. */
     public static void runSafely(Runnable task) {
         try {

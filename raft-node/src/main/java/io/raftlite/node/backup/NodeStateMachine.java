@@ -2,6 +2,7 @@ package io.raftlite.node.backup;
 
 import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -123,13 +124,13 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
         if (query.equals(BARRIER)) {
             return ByteBuffer.allocate(0);
         }
         QueryTask pending = tasks.isEmpty() ? null : tasks.get(query);
         if (pending == null) {
-            return machine.query(query);
+            return machine.query(timeMillis, query);
         }
         runIfCurrent(pending);
         return ByteBuffer.allocate(0);
@@ -149,6 +150,11 @@ public final class NodeStateMachine implements StateMachine {
         if (lastCommand <= pending.index) {
             pending.task.run();
         }
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return machine.scheduledCommand();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.DurableState;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -350,9 +351,15 @@ public final class RestorableMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
         requireOwnState();
-        return machine.query(query);
+        return machine.query(timeMillis, query);
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        requireOwnState();
+        return machine.scheduledCommand();
     }
 
     @Override

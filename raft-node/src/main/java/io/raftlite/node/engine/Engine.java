@@ -372,10 +372,11 @@ public final class Engine implements ReplicaInternals {
             read.execute(replica, result);
             return;
         }
+        long nowMillis = replica.presentLogTimeMillis();
         CompletableFuture<Applied> confirmed = new CompletableFuture<>();
         var unused = confirmed.whenComplete((applied, failure) -> {
             if (failure == null) {
-                queries.get().run(read.query(), applied, result);
+                queries.get().run(read.query(), nowMillis, applied, result);
             } else {
                 result.completeExceptionally(failure);
             }

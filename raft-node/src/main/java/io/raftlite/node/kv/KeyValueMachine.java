@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import io.raftlite.node.kv.CopyOnWriteTree.Item;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.BufferedInputStream;
@@ -34,6 +35,9 @@ public final class KeyValueMachine implements StateMachine {
 
     private static final int MAX_MATCHING_WAITERS = 100;
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Leases that expire within one step share an entry of the log. */
+    private static final long EXPIRY_STEP_MILLIS = 25;
 
     private final ChangeListener changes;
     private Keyspace keys;
@@ -223,6 +227,17 @@ public final class KeyValueMachine implements StateMachine {
         return keys.leases().nextEndMillis();
     }
 
+    /** Returns an empty renewal when the next lease expires: every command first removes the expired leases. */
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        long endMillis = nextEndMillis();
+        if (endMillis == Leases.NEVER) {
+            return Optional.empty();
+        }
+        long deadlineMillis = endMillis + Math.floorMod(-endMillis, EXPIRY_STEP_MILLIS);
+        return Optional.of(new ScheduledCommand<>(deadlineMillis, LeaseCommand.renew(List.of())));
+    }
+
     private static Reply ok(long version) {
         return new Reply(Reply.Outcome.OK, "OK", version);
     }
@@ -272,6 +287,11 @@ public final class KeyValueMachine implements StateMachine {
 
     @Override
     public ByteBuffer query(ByteBuffer query) {
+        return query(nowMillis, query);
+    }
+
+    @Override
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
         return switch (query.get()) {
             case Query.GET ->
                 get(StandardCharsets.UTF_8.decode(query).toString()).encode();
@@ -281,7 +301,8 @@ public final class KeyValueMachine implements StateMachine {
             case Query.WAITER -> waiter(query).encode();
             case Query.SAME_WAITERS -> sameWaiters(query).encode();
             case Query.LEASES -> leases(query).encode();
-            case Query.UNUSED_LEASES -> unusedLeases(query.getLong()).encode();
+            case Query.UNUSED_LEASES ->
+                unusedLeases(timeMillis, query.getLong()).encode();
             default -> throw new IllegalArgumentException("unknown query");
         };
     }
@@ -318,11 +339,11 @@ public final class KeyValueMachine implements StateMachine {
                 false);
     }
 
-    private Listing unusedLeases(long idleMillis) {
+    private Listing unusedLeases(long timeMillis, long idleMillis) {
         List<Listing.Item> some = keys.leases()
-                .unusedSince(nowMillis - idleMillis)
+                .unusedSince(timeMillis - idleMillis)
                 .limit(Listing.MAX_ITEMS + 1)
-                .map(lease -> new Listing.Item(String.valueOf(lease.id()), "", nowMillis - lease.renewedMillis()))
+                .map(lease -> new Listing.Item(String.valueOf(lease.id()), "", timeMillis - lease.renewedMillis()))
                 .toList();
         boolean more = some.size() > Listing.MAX_ITEMS;
         return new Listing(more ? some.subList(0, Listing.MAX_ITEMS) : some, more);

@@ -29,7 +29,7 @@ public final class DatabaseQueries {
     /** Far longer than the timeout of other requests, because a slow query delays nothing else. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private record Query(ByteBuffer bytes, Applied confirmed, CompletableFuture<Applied> result) {}
+    private record Query(ByteBuffer bytes, long askedMillis, Applied confirmed, CompletableFuture<Applied> result) {}
 
     private final NodeDatabase database;
     private final Executor background;
@@ -44,14 +44,14 @@ public final class DatabaseQueries {
         this.background = background;
     }
 
-    /** Queues a query; {@code confirmed} is the result of an empty read with its consistency. */
-    public void run(ByteBuffer query, Applied confirmed, CompletableFuture<Applied> result) {
+    /** Queues a query that arrived at a log time; {@code confirmed} is the result of an empty read with its consistency. */
+    public void run(ByteBuffer query, long askedMillis, Applied confirmed, CompletableFuture<Applied> result) {
         Future<?> expiry = Timer.OF_NODES.schedule(
                 TIMEOUT,
                 () -> background.execute(() -> result.completeExceptionally(
                         new RaftException.OutcomeUnknown("the query took more than " + TIMEOUT.toSeconds() + " s"))));
         var unused = result.whenComplete((applied, failure) -> expiry.cancel(false));
-        if (!add(new Query(query, confirmed, result))) {
+        if (!add(new Query(query, askedMillis, confirmed, result))) {
             result.completeExceptionally(new RaftException.Overloaded(MAX_WAITING + " queries wait for the database"));
         }
         openView();
@@ -93,11 +93,12 @@ public final class DatabaseQueries {
         }
         // The database has the index of its last command. Entries of other types may follow it.
         long index = Math.max(database.state().commitIndex(), confirmed);
+        long appliedMillis = database.state().timeMillis();
         View view = database.machine().view();
         return () -> {
             try {
                 for (Query query = next(index); query != null; query = next(index)) {
-                    execute(query, view, index);
+                    execute(query, view, index, Math.max(appliedMillis, query.askedMillis));
                 }
                 return true;
             } finally {
@@ -110,13 +111,13 @@ public final class DatabaseQueries {
         return waiting.isEmpty() || waiting.element().confirmed.index() > index ? null : waiting.remove();
     }
 
-    private static void execute(Query query, View view, long index) {
+    private static void execute(Query query, View view, long index, long timeMillis) {
         if (query.result.isDone()) {
             return;
         }
         try {
-            ByteBuffer found =
-                    Objects.requireNonNull(view.query(query.bytes.slice().asReadOnlyBuffer()), "query returned null");
+            ByteBuffer found = Objects.requireNonNull(
+                    view.query(timeMillis, query.bytes.slice().asReadOnlyBuffer()), "query returned null");
             // The view may reuse its buffer.
             ByteBuffer copy = ByteBuffer.allocate(found.remaining()).put(found.duplicate());
             query.result.complete(new Applied(copy.flip(), index, query.confirmed.term()));

@@ -34,7 +34,6 @@ public final class StoreBudgets {
         StoreMachine machine = new StoreMachine(
                 new StoreCapacity(name, memory::storeLimitBytes, memory.storeBytes()),
                 new ChangeHistory(history),
-                System::nanoTime,
                 this,
                 bodies);
         return new Store(machine, node -> KeyValueRoutes.of(node, machine, spoolDirectory), machine::release);

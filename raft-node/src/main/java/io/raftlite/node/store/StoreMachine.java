@@ -11,6 +11,7 @@ import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.FilterOutputStream;
@@ -25,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,6 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     private final MemoryBudgets memoryBudgets;
     private final StoreBudgets budgets;
     private final StoreCapacity capacity;
-    private final LeaseExpiry expiry;
     private final KeyReadCounts reads = new KeyReadCounts();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong leases = new AtomicLong();
@@ -51,18 +50,12 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     /** The index of the last call of {@link #replace} that needed the memory of the old keys. */
     private volatile long replacedIndex;
 
-    StoreMachine(
-            StoreCapacity capacity,
-            ChangeHistory history,
-            LongSupplier nanoTime,
-            StoreBudgets budgets,
-            MemoryBudgets memoryBudgets) {
+    StoreMachine(StoreCapacity capacity, ChangeHistory history, StoreBudgets budgets, MemoryBudgets memoryBudgets) {
         this.budgets = budgets;
         this.memoryBudgets = memoryBudgets;
         this.capacity = capacity;
         this.history = history;
         this.machine = new KeyValueMachine(history);
-        this.expiry = new LeaseExpiry(nanoTime);
     }
 
     /** Returns the memory budgets for requests and responses. */
@@ -96,12 +89,13 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
         watchers = count;
     }
 
-    LeaseExpiry expiry() {
-        return expiry;
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return machine.scheduledCommand();
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
         if (Query.isForSizes(query)) {
             sizes.set(machine.sizes());
             return ByteBuffer.allocate(0);
@@ -110,7 +104,7 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
             throw new RaftException.Overloaded(MemoryBudgets.FULL);
         }
         Query.key(query).ifPresent(reads::count);
-        return machine.query(query);
+        return machine.query(timeMillis, query);
     }
 
     /** Hands over what {@link Query#sizes} has captured, once: it pins all values of that moment in memory. */
@@ -122,7 +116,6 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
         ByteBuffer response = machine.apply(index, timeMillis, command);
         history.applied(index);
-        expiry.applied(timeMillis, machine.nextEndMillis());
         measure();
         return response;
     }
@@ -163,8 +156,6 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     @Override
     public void restore(long index, InputStream snapshot) throws IOException {
         machine.restore(index, snapshot);
-        // Leases may have expired while the cluster was down, so the next leader advances the log time at once.
-        expiry.applied(machine.nextEndMillis(), machine.nextEndMillis());
         measure();
     }
 

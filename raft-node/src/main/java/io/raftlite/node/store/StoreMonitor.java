@@ -25,7 +25,6 @@ final class StoreMonitor {
     private final StoreCapacity capacity;
     private final PeerStoreLimits others;
     private final Duration pause;
-    private final LeaseExpiry expiry;
     /** This node's latest leadership, which may be over. */
     private volatile @Nullable Leadership leadership;
 
@@ -42,7 +41,6 @@ final class StoreMonitor {
         this.capacity = machine.capacity();
         this.others = new PeerStoreLimits(node.served().peers());
         this.pause = node.config().hasTokens() ? SHORT_PAUSE : FOLLOWER_PAUSE;
-        this.expiry = machine.expiry();
     }
 
     /** Monitors a store until its node stops. */
@@ -52,21 +50,10 @@ final class StoreMonitor {
 
     private void schedule() {
         SerialTask task = node.served().everySecond("the check of the store", this::isDue, this::check);
-        // A task of its own, because the check above may block.
-        node.served()
-                .everySecond("the expiry of leases", () -> expiry.needsStart() && current() != null, this::startExpiry);
         node.whileLeading(begun -> {
             leadership = begun;
-            startExpiry();
             task.wake();
         });
-    }
-
-    private void startExpiry() {
-        Leadership current = current();
-        if (current != null) {
-            expiry.start(current);
-        }
     }
 
     private @Nullable Leadership current() {

@@ -6,7 +6,7 @@
  *   {@link KeyValueRoutes}  all routes, from the classes named Handlers
  *   {@link StoreWrites}     submits their commands
  *   {@link ChangeHistory}   the latest changes, which {@link Watches} streams to clients
- *   {@link StoreMonitor}    periodic work: {@link LeaseExpiry}, {@link AbandonedLoadCleaner}, {@link PeerStoreLimits}
+ *   {@link StoreMonitor}    periodic work: {@link AbandonedLoadCleaner}, {@link PeerStoreLimits}
  *   {@link StoreRestore}    restores a backup
  *   {@link StoreBudgets}    the limits that all stores of a node share
  * </pre>

@@ -82,10 +82,8 @@ class ChangeHistoryTest {
         "SET kéy=value, kéy=value"
     })
     void a_command_is_recorded_as_it_was_executed(String text, String change) {
-        StoreMachine machine = Machines.of(
-                new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
-                history,
-                System::nanoTime);
+        StoreMachine machine =
+                Machines.of(new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()), history);
         ByteBuffer whole = StandardCharsets.UTF_8.encode("before " + text + " after");
         machine.apply(1, 0, whole.slice(7, whole.remaining() - 13).asReadOnlyBuffer());
 

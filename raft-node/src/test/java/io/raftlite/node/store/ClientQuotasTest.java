@@ -34,7 +34,7 @@ class ClientQuotasTest {
     private ClientQuotas measured(AccessRights... clients) {
         machine.capacity().limitOfOthers(LIMIT);
         ClientQuotas shares = new ClientQuotas(
-                machine, query -> CompletableFuture.completedFuture(machine.query(query)), Runnable::run);
+                machine, query -> CompletableFuture.completedFuture(machine.query(0, query)), Runnable::run);
         for (AccessRights client : clients) {
             assertThat(shares.isUsedUp(client, bytes("SET a/2=x"))).isFalse();
         }

@@ -30,9 +30,7 @@ class FullStoreRestoreTest {
     private static final String VALUE = "x".repeat(110_000);
 
     private final StoreMachine machine = Machines.of(
-            new StoreCapacity("A", () -> LIMIT_BYTES, new AtomicLong()),
-            new ChangeHistory(HistoryBudget.ofHeap()),
-            System::nanoTime);
+            new StoreCapacity("A", () -> LIMIT_BYTES, new AtomicLong()), new ChangeHistory(HistoryBudget.ofHeap()));
     private RaftNode node;
     private Path backup;
 

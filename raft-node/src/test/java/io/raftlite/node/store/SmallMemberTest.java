@@ -31,9 +31,7 @@ class SmallMemberTest {
 
     private static StoreMachine machine(String name, long limitBytes) {
         return Machines.of(
-                new StoreCapacity(name, () -> limitBytes, new AtomicLong()),
-                new ChangeHistory(HistoryBudget.ofHeap()),
-                System::nanoTime);
+                new StoreCapacity(name, () -> limitBytes, new AtomicLong()), new ChangeHistory(HistoryBudget.ofHeap()));
     }
 
     @BeforeEach

@@ -89,7 +89,7 @@ class BackupsTest {
     private final Backups backups = new Backups(cluster);
 
     private static String text(StateMachine machine) {
-        return Notes.text(machine.query(ByteBuffer.allocate(0)));
+        return Notes.text(machine.query(0, ByteBuffer.allocate(0)));
     }
 
     private Path backup() throws IOException {

@@ -123,7 +123,7 @@ class RestorableMachineTest {
     }
 
     private static String text(StateMachine machine) {
-        return Notes.text(machine.query(ByteBuffer.allocate(0)));
+        return Notes.text(machine.query(0, ByteBuffer.allocate(0)));
     }
 
     private static byte[] snapshot(StateMachine machine) throws IOException {

@@ -42,7 +42,7 @@ class RestoreStoriesTest {
     private static List<String> states(Simulation cluster) {
         cluster.awaitCalm();
         return cluster.servers().stream()
-                .map(server -> Notes.text(server.machine().query(ByteBuffer.allocate(0))))
+                .map(server -> Notes.text(server.machine().query(0, ByteBuffer.allocate(0))))
                 .toList();
     }
 

@@ -1,8 +1,8 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
-import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -12,16 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** The production {@link StoreMachine} on a simulated clock, with all that it keeps beside the replicated state. */
+/** The production {@link StoreMachine}, with all that it keeps beside the replicated state. */
 public class SimulatedStore implements StateMachine {
     /** The result of {@link #read} if changes are forgotten. */
     public static final long FORGOTTEN = ChangeHistory.FORGOTTEN;
-
-    /** The command that advances the log time. */
-    public static final ByteBuffer TIME_PASSES = LeaseCommand.renew(List.of()).asReadOnlyBuffer();
 
     private static final int PAGE_BYTES = 500;
 
@@ -37,7 +33,6 @@ public class SimulatedStore implements StateMachine {
     private final Listener listener;
     private final ChangeHistory history;
     private final StoreMachine machine;
-    private Optional<LongSupplier> clock = Optional.empty();
 
     /** @param historyBytes how much of the changes is kept */
     public SimulatedStore(long historyBytes, Listener listener) {
@@ -46,23 +41,13 @@ public class SimulatedStore implements StateMachine {
         this.machine = new StoreMachine(
                 new StoreCapacity("simulated", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()),
                 history,
-                () -> clock.map(LongSupplier::getAsLong).orElse(0L),
                 new StoreBudgets(),
                 MemoryBudgets.ofHeap());
     }
 
-    /** Sets the clock of the process. Until then, its time does not pass. */
-    private void begin(LongSupplier nanoTime) {
-        long begunNanos = nanoTime.getAsLong();
-        clock = Optional.of(() -> nanoTime.getAsLong() - begunNanos);
-    }
-
-    /** Returns whether the leader must advance the log time, by the clock of this process. */
-    public boolean isExpiryDue(LongSupplier nanoTime) {
-        if (clock.isEmpty()) {
-            begin(nanoTime);
-        }
-        return machine.expiry().isDue();
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return machine.scheduledCommand();
     }
 
     @Override
@@ -102,8 +87,8 @@ public class SimulatedStore implements StateMachine {
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
-        return machine.query(query);
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
+        return machine.query(timeMillis, query);
     }
 
     @Override
