@@ -520,7 +520,7 @@ public final class ClusterAdmin {
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas " + replicas + " must be 1 or more");
         }
-        return PlacementRequests.of(cluster).chooseNodes(Endpoint.requireGroup(name), kind, replicas);
+        return PlacementRequests.chooseNodes(cluster, Endpoint.requireGroup(name), kind, replicas);
     }
 
     /**

@@ -56,7 +56,7 @@ record GroupRequests(ClientContext cluster) {
     /** Asks each node once for both, because each round waits for the nodes that do not respond. */
     Listing listWithOverview() {
         Set<URI> named = new HashSet<>();
-        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS, MAX_TIMEOUT);
         named.removeAll(lists.keySet());
         Optional<CatalogResponse> catalog = newestCatalog(lists);
         return new Listing(combine(lists, catalog, named), Overview.of(catalog, lists.values()));
@@ -83,22 +83,27 @@ record GroupRequests(ClientContext cluster) {
 
     /** Returns all nodes and groups, with what the {@link io.raftlite.placement.Planner} must know about them. */
     OverviewResponse overview() {
-        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), GroupsResponse.DETAILS);
+        return overview(MAX_TIMEOUT);
+    }
+
+    /** @param timeout after which a node counts as down, unless the client's own timeout is shorter */
+    OverviewResponse overview(Duration timeout) {
+        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), GroupsResponse.DETAILS, timeout);
         return Overview.of(newestCatalog(lists), lists.values());
     }
 
     private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
-        return listAtAllNodes(named, GroupsResponse.PATH);
+        return listAtAllNodes(named, GroupsResponse.PATH, MAX_TIMEOUT);
     }
 
     /** @param named gets the nodes that the responses name */
-    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, String path) {
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, String path, Duration timeout) {
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
         Set<URI> asked = new HashSet<>();
         List<URI> next = cluster.endpoints().withOtherNodes();
         for (int round = 0; round < MAX_ROUNDS && !next.isEmpty(); round++) {
             asked.addAll(next);
-            lists.putAll(listAtEach(next, path));
+            lists.putAll(listAtEach(next, path, timeout));
             if (lists.isEmpty() && !listAtAny(lists, path)) {
                 break;
             }
@@ -134,14 +139,14 @@ record GroupRequests(ClientContext cluster) {
                                 list.isFromNode() && list.json().has("groups")));
     }
 
-    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes, String path) {
+    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes, String path, Duration timeout) {
         cluster.requireOpen();
         Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
         for (URI node : nodes) {
             responses.put(
                     node,
                     cluster.caller()
-                            .get(node, path, Durations.min(cluster.timeout(), MAX_TIMEOUT))
+                            .get(node, path, Durations.min(cluster.timeout(), timeout))
                             .handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();

@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.text.Advice;
+import io.raftlite.placement.Overview;
 import io.raftlite.placement.Plan;
 import io.raftlite.placement.Planner;
 import io.raftlite.protocol.OverviewResponse;
@@ -12,11 +13,30 @@ import java.util.stream.Collectors;
 
 /** Asks the {@link Planner} about one overview of the cluster, for {@link ClusterAdmin}. */
 record PlacementRequests(OverviewResponse overview) {
+    /** Asks twice if a node seems down, because it may only be busy. */
     static PlacementRequests of(ClientContext cluster) {
-        return new PlacementRequests(new GroupRequests(cluster).overview());
+        OverviewResponse first = new GroupRequests(cluster).overview();
+        return first.isAllUp() ? new PlacementRequests(first) : retry(cluster);
     }
 
-    List<String> chooseNodes(String name, String kind, int replicas) {
+    private static PlacementRequests retry(ClientContext cluster) {
+        return new PlacementRequests(new GroupRequests(cluster).overview(Overview.RETRY_TIMEOUT));
+    }
+
+    /** Asks twice only instead of a refusal, so that a machine that is switched off does not delay each create further. */
+    static List<String> chooseNodes(ClientContext cluster, String name, String kind, int replicas) {
+        OverviewResponse first = new GroupRequests(cluster).overview();
+        try {
+            return new PlacementRequests(first).choose(name, kind, replicas);
+        } catch (Refused refusal) {
+            if (first.isAllUp()) {
+                throw refusal;
+            }
+            return retry(cluster).choose(name, kind, replicas);
+        }
+    }
+
+    private List<String> choose(String name, String kind, int replicas) {
         requireCatalog();
         try {
             return Planner.nodesOfNewGroup(overview, name, kind, replicas);

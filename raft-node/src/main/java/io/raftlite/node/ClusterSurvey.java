@@ -40,8 +40,8 @@ final class ClusterSurvey {
     private final GroupLocator locator;
     private final Optional<GroupAdmin> admin;
 
-    /** Callers share the survey that is in flight, so many open pages cost no more memory than one. */
-    private Optional<CompletableFuture<List<GroupsResponse>>> inFlight = Optional.empty();
+    /** Callers share the survey that is in flight with their timeout, so many open pages cost no more memory than one. */
+    private final Map<Duration, CompletableFuture<List<GroupsResponse>>> inFlight = new HashMap<>();
 
     ClusterSurvey(NodeHost host, GroupLocator locator, Optional<GroupAdmin> admin) {
         this.host = host;
@@ -51,7 +51,12 @@ final class ClusterSurvey {
 
     /** Returns the cluster as this node sees it. It needs no quorum, because it uses this node's copy of the catalog. */
     CompletableFuture<OverviewResponse> overview() {
-        return lists().thenApplyAsync(lists -> Overview.of(admin.map(CatalogRoutes::list), lists), host.background());
+        return overview(TIMEOUT);
+    }
+
+    private CompletableFuture<OverviewResponse> overview(Duration timeout) {
+        return lists(timeout)
+                .thenApplyAsync(lists -> Overview.of(admin.map(CatalogRoutes::list), lists), host.background());
     }
 
     /**
@@ -60,13 +65,14 @@ final class ClusterSurvey {
      */
     CompletableFuture<Optional<Set<String>>> groupsWithLeader() {
         int nodes = locator.allNodes().size();
-        return lists().thenApply(lists -> 2 * lists.size() <= nodes
-                ? Optional.empty()
-                : Optional.of(lists.stream()
-                        .flatMap(list -> list.groups().stream())
-                        .filter(copy -> copy.leader().isPresent() && !copy.halted() && !copy.orphan())
-                        .map(GroupsResponse.Group::name)
-                        .collect(Collectors.toSet())));
+        return lists(TIMEOUT)
+                .thenApply(lists -> 2 * lists.size() <= nodes
+                        ? Optional.empty()
+                        : Optional.of(lists.stream()
+                                .flatMap(list -> list.groups().stream())
+                                .filter(copy -> copy.leader().isPresent() && !copy.halted() && !copy.orphan())
+                                .map(GroupsResponse.Group::name)
+                                .collect(Collectors.toSet())));
     }
 
     /** Returns the ids of the nodes for a new group, or those of the group that has the name. */
@@ -75,7 +81,20 @@ final class ClusterSurvey {
         return admin.orElseThrow(() -> new IllegalStateException(MultiGroupRoutes.NO_KINDS))
                 .read(name, wait)
                 .thenCompose(current -> overview())
-                .thenApply(cluster -> choose(cluster, name, kind, replicas));
+                .thenCompose(cluster -> chooseOrRetry(cluster, name, kind, replicas));
+    }
+
+    /** Asks again before it refuses, because a node that seems down may only be busy. */
+    private CompletableFuture<List<String>> chooseOrRetry(
+            OverviewResponse first, String name, String kind, int replicas) {
+        try {
+            return CompletableFuture.completedFuture(choose(first, name, kind, replicas));
+        } catch (Rejected refusal) {
+            if (first.isAllUp()) {
+                throw refusal;
+            }
+            return overview(Overview.RETRY_TIMEOUT).thenApply(second -> choose(second, name, kind, replicas));
+        }
     }
 
     /** Counts the earlier choices that the catalog lacks. Otherwise concurrent creates would all take the emptiest nodes. */
@@ -107,38 +126,39 @@ final class ClusterSurvey {
         }
     }
 
-    private synchronized CompletableFuture<List<GroupsResponse>> lists() {
-        if (inFlight.isPresent()) {
-            return inFlight.get();
+    private synchronized CompletableFuture<List<GroupsResponse>> lists(Duration timeout) {
+        CompletableFuture<List<GroupsResponse>> shared = inFlight.get(timeout);
+        if (shared != null) {
+            return shared;
         }
         String self = Addresses.port(host.config().advertise().toString());
         List<CompletableFuture<Optional<GroupsResponse>>> lists = new ArrayList<>();
         for (String port : locator.allNodes()) {
             if (!port.equals(self)) {
-                lists.add(inBackground(() -> ask(port)));
+                lists.add(inBackground(() -> ask(port, timeout)));
             }
         }
         lists.add(inBackground(() -> Optional.of(locator.listWithDetails())));
         CompletableFuture<List<GroupsResponse>> all = CompletableFuture.allOf(
                         lists.toArray(CompletableFuture<?>[]::new))
-                .whenCompleteAsync((done, failure) -> ended(), host.background())
+                .whenCompleteAsync((done, failure) -> ended(timeout), host.background())
                 .thenApply(done ->
                         lists.stream().flatMap(list -> list.join().stream()).toList());
-        inFlight = Optional.of(all);
+        inFlight.put(timeout, all);
         return all;
     }
 
-    private synchronized void ended() {
-        inFlight = Optional.empty();
+    private synchronized void ended(Duration timeout) {
+        inFlight.remove(timeout);
     }
 
     private <T> CompletableFuture<T> inBackground(Supplier<T> work) {
         return CompletableFuture.supplyAsync(work, host.background());
     }
 
-    private Optional<GroupsResponse> ask(String port) {
+    private Optional<GroupsResponse> ask(String port, Duration timeout) {
         try {
-            return Optional.of(host.security().peers().groups(port, TIMEOUT));
+            return Optional.of(host.security().peers().groups(port, timeout));
         } catch (IOException silent) {
             logger.debug("{} [GROUP] {} does not list its groups", host.config().name(), port, silent);
             return Optional.empty();

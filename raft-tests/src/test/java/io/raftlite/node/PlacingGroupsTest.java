@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ class PlacingGroupsTest {
 
     private final Map<String, URI> members = new TreeMap<>();
     private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final Set<String> missesNextSurvey = ConcurrentHashMap.newKeySet();
     private RaftClient client;
     private ClusterAdmin admin;
 
@@ -45,17 +47,28 @@ class PlacingGroupsTest {
         List.of("A", "B", "C")
                 .forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
         for (String id : members.keySet()) {
-            NodeConfig config = NodeConfig.builder("shop", id, members)
-                    .zone(id.equals("C") ? "far" : "near")
-                    .data(directory.resolve(id))
-                    .build();
-            nodes.put(id, RaftGroups.builder(config).stores().start());
+            startNode(id, directory.resolve(id));
         }
         client = RaftClient.builder()
                 .endpoints(List.of(members.get("A")))
                 .timeout(WAIT)
                 .build();
         admin = client.admin();
+    }
+
+    private void startNode(String id, Path data) throws NodeException {
+        NodeConfig config = NodeConfig.builder("shop", id, members)
+                .zone(id.equals("C") ? "far" : "near")
+                .data(data)
+                .build();
+        RaftGroups.Builder node = RaftGroups.builder(config).stores().web((self, routes) -> exchange -> {
+            if (exchange.getQueryString().equals("details") && missesNextSurvey.remove(id)) {
+                exchange.dispatch(() -> {});
+            } else {
+                routes.handleRequest(exchange);
+            }
+        });
+        nodes.put(id, node.start());
     }
 
     @AfterEach
@@ -157,5 +170,18 @@ class PlacingGroupsTest {
         assertThat(admin.planRebalance().skipped())
                 .extracting(MovePlan.Skipped::group, MovePlan.Skipped::code)
                 .containsExactly(tuple("orders", "move-stuck"));
+    }
+
+    @Test
+    void a_node_that_misses_one_survey_does_not_count_as_down() {
+        missesNextSurvey.add("C");
+        assertThat(admin.chooseNodes("orders", "store", 3)).hasSize(3);
+
+        missesNextSurvey.add("C");
+        assertThat(nodes.get("A").create("orders", "store", 3, WAIT).join()).isTrue();
+
+        missesNextSurvey.add("C");
+        assertThat(admin.planRebalance().skipped()).isEmpty();
+        assertThat(missesNextSurvey).isEmpty();
     }
 }

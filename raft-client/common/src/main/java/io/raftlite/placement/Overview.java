@@ -9,6 +9,7 @@ import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.OverviewResponse.Group;
 import io.raftlite.protocol.OverviewResponse.Node;
 import io.raftlite.protocol.OverviewResponse.Replica;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +22,9 @@ import java.util.function.Predicate;
 
 /** Combines the catalog with the lists of the nodes that have responded. Any other node counts as down. */
 public final class Overview {
+    /** The timeout of a second survey, which is made before a node that has missed the first one changes a result. */
+    public static final Duration RETRY_TIMEOUT = Duration.ofSeconds(15);
+
     private static final NodeDetails UNKNOWN =
             new NodeDetails("", false, false, List.of(), OptionalLong.empty(), OptionalLong.empty());
 

@@ -105,6 +105,11 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
     /** A move that is in progress, with the ids of the nodes. */
     public record Move(String from, String to) {}
 
+    /** Returns whether every node is up. */
+    public boolean isAllUp() {
+        return nodes.stream().allMatch(Node::up);
+    }
+
     /** Returns the node with this id, or else with this name or address. */
     public Optional<Node> node(String wanted) {
         return nodes.stream()
