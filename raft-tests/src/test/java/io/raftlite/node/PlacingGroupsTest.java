@@ -3,6 +3,7 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.RaftException;
 import io.raftlite.client.ClusterAdmin;
@@ -90,6 +91,14 @@ class PlacingGroupsTest {
                 .PUT(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private String get(String node, String path) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(members.get(node).resolve(path)).build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     @Test
@@ -183,5 +192,21 @@ class PlacingGroupsTest {
         missesNextSurvey.add("C");
         assertThat(admin.planRebalance().skipped()).isEmpty();
         assertThat(missesNextSurvey).isEmpty();
+    }
+
+    @Test
+    void a_node_that_has_lost_its_data_gets_no_group() throws Exception {
+        for (String node : List.of("A", "B")) {
+            await("the registration of C").atMost(WAIT).until(() -> get(node, "/api/v1/groups")
+                    .contains("far"));
+        }
+        assertThat(admin.createGroup("first", "store", 3, WAIT)).isTrue();
+        nodes.get("C").close();
+
+        startNode("C", directory.resolve("empty"));
+
+        assertThat(get("C", "/groups")).contains(Groups.CATALOG);
+        assertThatThrownBy(() -> admin.chooseNodes("orders", "store", 3)).hasMessageContaining("only 2 of 3");
+        assertThat(admin.chooseNodes("orders", "store", 2)).containsExactlyInAnyOrder("A", "B");
     }
 }

@@ -10,6 +10,7 @@ import io.raftlite.protocol.OverviewResponse.Group;
 import io.raftlite.protocol.OverviewResponse.Node;
 import io.raftlite.protocol.OverviewResponse.Replica;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,7 +71,21 @@ public final class Overview {
 
     /** Returns the nodes by id, and the groups by name; a cluster with only fixed groups has no catalog. */
     public static OverviewResponse of(Optional<CatalogResponse> catalog, Collection<GroupsResponse> lists) {
-        return new Overview(lists).combine(catalog);
+        List<GroupNode> known = catalog.map(CatalogResponse::nodes).orElse(List.of());
+        return new Overview(
+                        lists.stream().filter(list -> !hasLostData(list, known)).toList())
+                .combine(catalog);
+    }
+
+    /**
+     * Returns whether a node runs on an empty disk. It counts as down, because the others refuse it. A node registers in the catalog
+     * only after it has heard from a leader, so it cannot be in term 0 again unless it has lost its data.
+     */
+    private static boolean hasLostData(GroupsResponse list, List<GroupNode> known) {
+        return list.groups().stream().anyMatch(copy -> copy.name().equals(OverviewResponse.CATALOG) && copy.term() == 0)
+                && known.stream()
+                        .anyMatch(node ->
+                                node.fixedGroups().isPresent() && node.id().equals(idOf(list)));
     }
 
     private OverviewResponse combine(Optional<CatalogResponse> catalog) {
@@ -83,7 +98,25 @@ public final class Overview {
             known.leftovers().forEach(leftover -> copies.remove(leftover.group()));
         });
         copies.keySet().forEach(name -> groups.computeIfAbsent(name, this::fixed));
+        catalog.ifPresent(known -> addFixedGroupsThatAreDown(known.nodes(), groups));
         return new OverviewResponse(List.copyOf(nodes.values()), List.copyOf(groups.values()));
+    }
+
+    /** Adds the fixed groups whose nodes are all down. The catalog knows who has started them, but not who votes. */
+    private void addFixedGroupsThatAreDown(List<GroupNode> known, Map<String, Group> groups) {
+        Map<String, List<Replica>> registered = new TreeMap<>();
+        for (GroupNode node : known) {
+            for (String name : node.fixedGroups().orElse(List.of())) {
+                registered
+                        .computeIfAbsent(name, first -> new ArrayList<>())
+                        .add(new Replica(node.id(), !node.standby(), Replica.DOWN));
+            }
+        }
+        registered.forEach((name, replicas) -> {
+            if (replicas.stream().noneMatch(replica -> lists.containsKey(replica.node()))) {
+                groups.putIfAbsent(name, new Group(name, "", "", 0, tolerates(replicas), replicas, Optional.empty()));
+            }
+        });
     }
 
     /** The setting alone does not count: a promotion or a recovery ends the role. */

@@ -1,5 +1,6 @@
 package io.raftlite.protocol;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param voter whether it votes; only for the members of a group in the catalog
  * @param standby whether it is a standby; only for the nodes of the catalog
  * @param zone its zone, if it has one; only for the nodes of the catalog
+ * @param fixedGroups the groups that its program starts; only for the nodes of the catalog, once they have registered there
  */
 public record GroupNode(
         String id,
@@ -16,8 +18,9 @@ public record GroupNode(
         @Omitted String url,
         @Omitted Optional<Boolean> voter,
         @Omitted boolean standby,
-        @Omitted String zone) {
+        @Omitted String zone,
+        @Omitted Optional<List<String>> fixedGroups) {
     public GroupNode(String id, String name, String url) {
-        this(id, name, url, Optional.empty(), false, "");
+        this(id, name, url, Optional.empty(), false, "", Optional.empty());
     }
 }

@@ -17,7 +17,7 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
      * A node.
      *
      * @param zone empty if it has none
-     * @param up whether it has responded
+     * @param up whether it has responded, and has not lost its data
      * @param host whether it may get a vote in a run-time group: it is a member of the catalog, and no standby
      * @param kinds the kinds of state machines that it can run; empty if that is unknown
      * @param availableBytes the part of {@code freeBytes} that is left for new work

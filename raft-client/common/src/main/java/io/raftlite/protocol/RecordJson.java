@@ -180,8 +180,10 @@ public final class RecordJson {
                     ? Optional.of(record(record, object))
                     : Optional.empty();
         }
-        if (type instanceof ParameterizedType) {
-            return json instanceof JsonObject ? Optional.of(value(type, json)) : Optional.empty();
+        if (type instanceof ParameterizedType generic) {
+            boolean matches =
+                    generic.getRawType() == List.class ? json instanceof JsonArray : json instanceof JsonObject;
+            return matches ? Optional.of(value(type, json)) : Optional.empty();
         }
         try {
             return json instanceof JsonPrimitive value ? Optional.of(primitive(type, value)) : Optional.empty();

@@ -101,4 +101,30 @@ class OverviewTest {
                 .extracting(Group::name, Group::voters)
                 .containsExactly(tuple("fixed", List.of("A")), tuple("orders", List.of("A", "B", "C")));
     }
+
+    @Test
+    void a_node_in_term_0_is_down_only_if_it_has_registered_before() {
+        OverviewResponse cluster = Overview.of(
+                Optional.of(read(CatalogResponse.class, "{nodes: [{id: new}, {id: wiped, fixedGroups: []}]}")),
+                List.of(
+                        read(GroupsResponse.class, "{id: new, groups: [{name: _catalog, term: 0}]}"),
+                        read(GroupsResponse.class, "{id: wiped, groups: [{name: _catalog, term: 0}]}")));
+
+        assertThat(cluster.nodes())
+                .extracting(Node::id, Node::up)
+                .containsExactly(tuple("new", true), tuple("wiped", false));
+    }
+
+    @Test
+    void a_fixed_group_whose_nodes_are_all_down_is_listed_without_a_quorum() {
+        CatalogResponse catalog = read(
+                CatalogResponse.class,
+                "{nodes: [{id: A, fixedGroups: [closed]}, {id: B, fixedGroups: [closed, lost]}]}");
+
+        OverviewResponse cluster = Overview.of(Optional.of(catalog), List.of(read(GroupsResponse.class, "{id: A}")));
+
+        assertThat(cluster.groups())
+                .extracting(Group::name, Group::tolerates, Group::voters)
+                .containsExactly(tuple("lost", -1L, List.of("B")));
+    }
 }

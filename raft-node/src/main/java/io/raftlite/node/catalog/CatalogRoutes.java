@@ -75,7 +75,9 @@ public final class CatalogRoutes {
                         node.getValue(),
                         Optional.empty(),
                         standbys.has(node.getKey()),
-                        state.zone(node.getKey())))
+                        state.zone(node.getKey()),
+                        Optional.ofNullable(state.nodes().get(node.getKey()))
+                                .map(CatalogCommand.Register::fixedGroups)))
                 .toList();
         List<CatalogResponse.Group> groups = state.groups().values().stream()
                 .map(group -> describe(state, group))
@@ -106,7 +108,8 @@ public final class CatalogRoutes {
                         url,
                         Optional.of(group.members().voters().contains(id)),
                         /* standby= */ false,
-                        /* zone= */ "")));
+                        /* zone= */ "",
+                        /* fixedGroups= */ Optional.empty())));
         return new CatalogResponse.Group(
                 group.name(),
                 group.id(),

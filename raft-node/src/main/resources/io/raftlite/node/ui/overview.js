@@ -59,7 +59,7 @@ export function judge(overview) {
 export function verdictOf({nodes, groups, hasZones}) {
   const down = nodes.filter(node => !node.up);
   const lost = groups.filter(group => group.level === "bad");
-  const causes = down.length > 0 ? [`${some(down)} ${down.length === 1 ? "does" : "do"} not respond.`] : [];
+  const causes = down.length > 0 ? [`${some(down)} ${down.length === 1 ? "is" : "are"} down.`] : [];
   const command = "raft-client doctor";
   if (groups.length === 0) {
     return {level: "wait", title: "No groups", text: "No node that responds has started a group."};
