@@ -572,7 +572,8 @@ public final class ClusterAdmin {
      * @param parallel how many groups move at a time
      * @param wait how long each move may take
      * @param onMoved gets each move when it is done, on the calling thread
-     * @throws Refused with the code {@code not-caught-up} if a move takes longer
+     * @throws Refused with the code {@code not-caught-up} if a move takes longer, or {@code conflict} if the voters of a group have
+     *     changed since the plan was made
      */
     public void moveGroups(MovePlan plan, int parallel, Duration wait, Consumer<MovePlan.Move> onMoved)
             throws InterruptedException {

@@ -94,7 +94,12 @@ record GroupChanges(ClientContext cluster) {
 
     /** Returns the id of the group that has a name now; empty if there is none. */
     String id(String name) {
-        return read(name, this::anyCatalog).id();
+        return current(name).id();
+    }
+
+    /** Returns what the catalog has under a name now. */
+    CatalogResponse.Entry current(String name) {
+        return read(name, this::anyCatalog);
     }
 
     static ClientRequest moveRequest(String name, String id, String from, String to) {

@@ -12,9 +12,11 @@ import io.raftlite.protocol.RecordJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,11 +53,40 @@ final class GroupMover {
                 Move move = moves.next();
                 if (!begun.containsKey(move.group())) {
                     moves.remove();
-                    String id = move.groupId().isEmpty() ? changes.id(move.group()) : move.groupId();
-                    send(new Begun(move, id, Deadline.in(wait)));
+                    begin(move);
                 }
             }
             onResponse(responses.take(), onMoved);
+        }
+    }
+
+    private void begin(Move move) {
+        CatalogResponse.Entry current = changes.current(move.group());
+        String id = move.groupId().isEmpty() ? current.id() : move.groupId();
+        current.group().filter(group -> group.id().equals(id)).ifPresent(group -> requireAsPlanned(move, group));
+        send(new Begun(move, id, Deadline.in(wait)));
+    }
+
+    /**
+     * Refuses a move whose group another command has changed: two moves that are each good may together put two voters into one zone.
+     * If the other move begins after this check, the catalog refuses ours, because a group makes one move at a time.
+     */
+    private static void requireAsPlanned(Move move, CatalogResponse.Group group) {
+        Set<String> voters = new HashSet<>();
+        group.members().stream()
+                .filter(member -> member.voter().orElse(true))
+                .forEach(member -> voters.add(member.id()));
+        group.move().ifPresent(open -> {
+            voters.remove(open.from().id());
+            voters.add(open.to().id());
+        });
+        voters.remove(move.from().id());
+        voters.add(move.to().id());
+        if (!move.voters().isEmpty() && !voters.equals(Set.copyOf(move.voters()))) {
+            throw new Refused(
+                    "the voters of the group " + move.group() + " have changed since the moves were planned",
+                    "conflict",
+                    "try again with a new plan, when no other command moves groups");
         }
     }
 

@@ -16,9 +16,21 @@ public record MovePlan(List<Move> moves, List<Skipped> skipped) {
      * @param groupId keeps the move from a later group with that name; empty for the group that has the name when the move begins
      * @param bytes about how much the new node must copy; 0 if unknown
      * @param isInProgress whether the cluster has begun it already
+     * @param voters the ids of the group's voters after this move. The move is refused if it would lead to other voters, because the
+     *     group has changed since the plan was made. Empty to make the move in any case.
      */
     public record Move(
-            String group, String groupId, Groups.Node from, Groups.Node to, long bytes, boolean isInProgress) {}
+            String group,
+            String groupId,
+            Groups.Node from,
+            Groups.Node to,
+            long bytes,
+            boolean isInProgress,
+            List<String> voters) {
+        public Move {
+            voters = List.copyOf(voters);
+        }
+    }
 
     /**
      * A group that cannot move now.

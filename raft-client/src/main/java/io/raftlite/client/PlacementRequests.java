@@ -7,8 +7,13 @@ import io.raftlite.placement.Plan;
 import io.raftlite.placement.Planner;
 import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Asks the {@link Planner} about one overview of the cluster, for {@link ClusterAdmin}. */
@@ -65,17 +70,23 @@ record PlacementRequests(OverviewResponse overview) {
     }
 
     private MovePlan describe(Plan plan) {
-        return new MovePlan(
-                plan.moves().stream()
-                        .map(move -> new MovePlan.Move(
-                                move.group().name(),
-                                move.group().id(),
-                                node(move.from()),
-                                node(move.to()),
-                                move.group().bytes(),
-                                move.isInProgress()))
-                        .toList(),
-                plan.skipped().stream().map(this::describe).toList());
+        Map<String, Set<String>> votersByGroup = new HashMap<>();
+        List<MovePlan.Move> moves = new ArrayList<>();
+        for (Plan.Move move : plan.moves()) {
+            OverviewResponse.Group group = move.group();
+            Set<String> voters = votersByGroup.computeIfAbsent(group.name(), first -> new TreeSet<>(group.voters()));
+            voters.remove(move.from());
+            voters.add(move.to());
+            moves.add(new MovePlan.Move(
+                    group.name(),
+                    group.id(),
+                    node(move.from()),
+                    node(move.to()),
+                    group.bytes(),
+                    move.isInProgress(),
+                    List.copyOf(voters)));
+        }
+        return new MovePlan(moves, plan.skipped().stream().map(this::describe).toList());
     }
 
     /** A node that has left the cluster may still be named in a move. */

@@ -208,8 +208,8 @@ final class NodeRemoval {
     private MovePlan movesTo(Groups.Node target, List<Group> groups) {
         List<MovePlan.Move> moves = groups.stream()
                 .filter(group -> isCreated(group) && find(group, old).isPresent() && !isVoter(group, target.id()))
-                .map(group ->
-                        new MovePlan.Move(group.name(), "", find(group, old).orElseThrow(), target, 0, false))
+                .map(group -> new MovePlan.Move(
+                        group.name(), "", find(group, old).orElseThrow(), target, 0, false, List.of()))
                 .toList();
         return new MovePlan(moves, List.of());
     }

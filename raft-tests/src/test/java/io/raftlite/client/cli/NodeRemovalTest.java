@@ -1,8 +1,10 @@
 package io.raftlite.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.Groups;
+import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.NodeConfig;
@@ -24,9 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code members remove} on five nodes, while groups change or have no quorum. */
+/** Runs {@code members remove} on five nodes in three zones, while groups change or have no quorum. */
 class NodeRemovalTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Map<String, String> ZONES =
+            Map.of("A", "one", "B", "two", "C", "three", "D", "one", "E", "three");
 
     @TempDir
     Path directory;
@@ -43,6 +47,7 @@ class NodeRemovalTest {
                 .forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
         for (String id : members.keySet()) {
             NodeConfig config = NodeConfig.builder("shop", id, members)
+                    .zone(ZONES.get(id))
                     .data(directory.resolve(id))
                     .build();
             nodes.put(id, RaftGroups.builder(config).stores().start());
@@ -123,5 +128,18 @@ class NodeRemovalTest {
         assertThat(exitCode).as(output.toString()).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(nodesOf("healthy")).containsExactly("A", "B", "C");
         assertThat(nodesOf("broken")).containsExactly("A", "D", "E");
+    }
+
+    @Test
+    void a_plan_does_not_move_a_group_that_another_command_has_moved() {
+        create("orders", "A", "B", "D");
+        MovePlan plan = client.admin().planRemoval("D");
+        assertThat(plan.moves()).extracting(MovePlan.Move::voters).containsExactly(List.of("A", "B", "C"));
+        assertThat(client.admin().moveGroup("orders", "A", "E", WAIT)).isTrue();
+
+        assertThatThrownBy(() -> client.admin().moveGroups(plan, 1, WAIT, move -> {}))
+                .hasMessageContaining("the voters of the group orders have changed");
+
+        assertThat(nodesOf("orders")).containsExactly("B", "D", "E");
     }
 }
