@@ -566,6 +566,14 @@ public final class ClusterAdmin {
     }
 
     /**
+     * Describes, for people, the groups with three voters or more that the failure of one zone would stop; empty if there are none.
+     * {@link #examine} reports the same with advice, but asks every group.
+     */
+    public List<String> zoneRisks() {
+        return ZoneFindings.risks(new GroupRequests(cluster).overview());
+    }
+
+    /**
      * Makes the moves of a plan, and returns when all are done. Those of a group that was deleted meanwhile are left out. After a
      * failure or an interrupt, the cluster completes the moves that have begun; plan again to continue with the others.
      *

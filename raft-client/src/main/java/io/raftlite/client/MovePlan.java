@@ -7,7 +7,7 @@ import java.util.List;
  * {@link ClusterAdmin#moveGroups} gets the plan.
  *
  * @param moves those of one group are made in this order
- * @param skipped the groups that stay where they are until more nodes run
+ * @param skipped the groups that stay where they are until more nodes run, or have space
  */
 public record MovePlan(List<Move> moves, List<Skipped> skipped) {
     /**
@@ -35,8 +35,9 @@ public record MovePlan(List<Move> moves, List<Skipped> skipped) {
     /**
      * A group that cannot move now.
      *
-     * @param code {@code no-quorum}; {@code voter-down}; {@code move-stuck} if the target of its move has failed or left; or
-     *     {@code target-down} if only nodes that are down could take it
+     * @param code {@code no-quorum}; {@code voter-down}; {@code move-stuck} if the target of its move has failed or left;
+     *     {@code target-down} if only nodes that are down could take it; or {@code target-full} if those that could
+     *     take it have no space
      * @param reason the same for people, with the names of those nodes
      */
     public record Skipped(String group, String code, String reason) {}

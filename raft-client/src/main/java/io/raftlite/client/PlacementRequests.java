@@ -105,6 +105,8 @@ record PlacementRequests(OverviewResponse overview) {
                     case MOVE_STUCK ->
                         "it is moving to " + nodes + ", which is down, has halted, or has left the cluster";
                     case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
+                    case TARGET_FULL ->
+                        "the nodes that could take it lack disk space, or have too many groups: " + nodes;
                 };
         String code = skipped.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         return new MovePlan.Skipped(skipped.group().name(), code, reason);

@@ -49,6 +49,11 @@ final class ZoneFindings {
         return new ZoneFindings(cluster, newNode).examine(cluster.groups());
     }
 
+    /** Returns the findings without their advice. */
+    static List<String> risks(OverviewResponse cluster) {
+        return of(cluster, "").stream().map(Finding::what).toList();
+    }
+
     private List<Finding> examine(List<Group> groups) {
         List<Group> exposed = groups.stream()
                 .filter(group -> voters(group).size() >= PlacementAdvice.ENOUGH_VOTERS)

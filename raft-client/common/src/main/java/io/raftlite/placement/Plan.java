@@ -7,7 +7,7 @@ import java.util.List;
  * What the {@link Planner} has decided.
  *
  * @param moves those of one group must be made in this order, and one at a time
- * @param skipped the groups that might be moved if more nodes ran
+ * @param skipped the groups that might be moved if more nodes ran, or had space
  */
 public record Plan(List<Move> moves, List<Skipped> skipped) {
     /**
@@ -33,6 +33,8 @@ public record Plan(List<Move> moves, List<Skipped> skipped) {
         /** Its move cannot end, because the target is down, has halted, or has left the cluster. */
         MOVE_STUCK,
         /** Only nodes that are down could take the replica of the node that leaves. */
-        TARGET_DOWN
+        TARGET_DOWN,
+        /** The nodes that could take the replica of the node that leaves lack disk space, or have too many groups. */
+        TARGET_FULL
     }
 }

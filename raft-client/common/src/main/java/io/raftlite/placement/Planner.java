@@ -186,7 +186,9 @@ public final class Planner {
         for (Placement placement : movable) {
             moves.addAll(placement.moves());
             if (leaving.filter(placement.voters()::contains).isPresent()) {
-                awaitedTargets(placement.group()).ifPresent(skipped::add);
+                awaitedTargets(placement.group(), Reason.TARGET_DOWN)
+                        .or(() -> awaitedTargets(placement.group(), Reason.TARGET_FULL))
+                        .ifPresent(skipped::add);
             }
         }
         return new Plan(List.copyOf(moves), List.copyOf(skipped));
@@ -218,10 +220,11 @@ public final class Planner {
                 && group.replicas().stream().noneMatch(replica -> replica.node().equals(node) && replica.hasFailed());
     }
 
-    private Optional<Skipped> awaitedTargets(Group group) {
-        List<String> down = candidates(group, /* isUp= */ false).stream()
+    /** Names the nodes that could take a group that has found no target. Those that are up must be full. */
+    private Optional<Skipped> awaitedTargets(Group group, Reason reason) {
+        List<String> nodes = candidates(group, /* isUp= */ reason == Reason.TARGET_FULL).stream()
                 .map(host -> host.node().id())
                 .toList();
-        return down.isEmpty() ? Optional.empty() : Optional.of(new Skipped(group, Reason.TARGET_DOWN, down));
+        return nodes.isEmpty() ? Optional.empty() : Optional.of(new Skipped(group, reason, nodes));
     }
 }

@@ -171,4 +171,13 @@ class PlannerTest {
                 .hasSize(15)
                 .containsOnly(100L);
     }
+
+    @Test
+    void a_removal_waits_for_a_target_that_lacks_disk_space() {
+        Node full = node("D", "three", true, List.of(), OptionalLong.of(0));
+
+        Plan plan = Planner.remove(new OverviewResponse(List.of(A, B, C, full), List.of(ORDERS)), "C");
+
+        assertThat(plan).isEqualTo(new Plan(List.of(), List.of(new Skipped(ORDERS, Reason.TARGET_FULL, List.of("D")))));
+    }
 }

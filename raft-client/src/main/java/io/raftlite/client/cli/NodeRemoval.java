@@ -75,7 +75,20 @@ final class NodeRemoval {
             }
         });
         // Fail if no group had the node: after a typo, a script must not stop a node that is still a member.
-        return left.isEmpty() ? ExitCode.REFUSED : ExitCode.DONE;
+        if (left.isEmpty()) {
+            return ExitCode.REFUSED;
+        }
+        warnOfZones();
+        return ExitCode.DONE;
+    }
+
+    private void warnOfZones() {
+        try {
+            context.admin().zoneRisks().forEach(risk -> context.note("warning: " + risk + "; see raft-client doctor"));
+        } catch (RaftClientException failure) {
+            // The node is removed, so the command must not fail.
+            context.note("the zones were not checked: " + failure.getMessage() + "; see raft-client doctor");
+        }
     }
 
     /** Moves the old node's votes to other nodes. A group loses a voter only if no node can take it, or by force. */
@@ -116,7 +129,10 @@ final class NodeRemoval {
                 : new Refused(
                         what,
                         "unsafe",
-                        "start the nodes that are down, and repeat this command; with --force, such groups lose a voter instead");
+                        (group.code().equals("target-full")
+                                        ? "free some space or add a node"
+                                        : "start the nodes that are down")
+                                + ", and repeat this command; with --force, such groups lose a voter instead");
     }
 
     private static String tolerance(Members members) {

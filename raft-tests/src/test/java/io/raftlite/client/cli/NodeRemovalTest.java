@@ -142,4 +142,15 @@ class NodeRemovalTest {
 
         assertThat(nodesOf("orders")).containsExactly("B", "D", "E");
     }
+
+    @Test
+    void the_removal_of_the_last_node_of_a_zone_names_the_groups_that_one_zone_can_stop() {
+        create("orders", "A", "B", "C");
+
+        int exitCode = remove("B", () -> {});
+
+        assertThat(exitCode).as(output.toString()).isZero();
+        assertThat(output.toString())
+                .contains("warning: the nodes are in only 2 zones, so the failure of one zone stops _catalog, orders");
+    }
 }
