@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Examines all groups. A fault of a node is one finding, whatever the number of its groups; so is one that several groups have. */
 final class GroupsExamination {
-    private static final int NAMED_GROUPS = 5;
+    static final int NAMED_GROUPS = 5;
     /** More requests at a time would wait for connections until they time out. */
     private static final int AT_A_TIME = 8;
 

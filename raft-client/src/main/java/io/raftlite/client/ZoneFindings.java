@@ -13,7 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +29,15 @@ final class ZoneFindings {
 
     private static final Advice REBALANCE =
             new Advice("ClusterAdmin.moveGroups with planRebalance()", "raft-client groups rebalance --yes");
+
+    /** What spreads the voters of a group. */
+    private enum Remedy {
+        CHANGE_VOTES,
+        REPLACE_VOTER,
+        MOVE,
+        REMOVE_VOTER,
+        ADD_NODE
+    }
 
     private final Map<String, Node> nodes = new HashMap<>();
 
@@ -65,26 +76,27 @@ final class ZoneFindings {
             return List.of(new Finding(
                     false,
                     "the nodes are in only " + DisplayText.count(zones, "zone") + ", so the failure of one zone stops "
-                            + GroupsExamination.listed(
-                                    exposed.stream().map(Group::name).toList()),
+                            + names(exposed),
                     "to tolerate that, use three zones; in each further zone, " + newNode));
         }
-        record Fault(String what, Advice advice) {}
-        Map<Fault, List<String>> faults = new LinkedHashMap<>();
+        record Fault(String what, Remedy remedy) {}
+        Map<Fault, List<Group>> faults = new LinkedHashMap<>();
         for (Group group : exposed) {
             List<Node> voters = voters(group);
             List<Node> critical = criticalZone(voters);
             String what = "the zone " + critical.get(0).zone() + " has " + critical.size() + " of " + voters.size()
                     + " voters, so the quorum is lost if it fails";
-            faults.computeIfAbsent(new Fault(what, advice(group, voters)), first -> new ArrayList<>())
-                    .add(group.name());
+            faults.computeIfAbsent(new Fault(what, remedy(group)), first -> new ArrayList<>())
+                    .add(group);
         }
-        return faults.entrySet().stream()
-                .map(fault -> Finding.of(
-                        true,
-                        "in " + GroupsExamination.listed(fault.getValue()) + ": " + fault.getKey().what,
-                        fault.getKey().advice))
-                .toList();
+        List<Finding> findings = new ArrayList<>();
+        faults.forEach((fault, affected) -> findings.add(
+                Finding.of(true, "in " + names(affected) + ": " + fault.what, advice(fault.remedy, affected))));
+        return findings;
+    }
+
+    private static String names(List<Group> groups) {
+        return GroupsExamination.listed(groups.stream().map(Group::name).toList());
     }
 
     /** A move in progress counts as done, as for the planner. */
@@ -111,31 +123,69 @@ final class ZoneFindings {
                 .orElse(List.of());
     }
 
-    private Advice advice(Group group, List<Node> voters) {
-        if (group.name().equals(Groups.CATALOG)) {
-            return spreadCatalog(voters).orElse(Advice.of("start the nodes that are down; then: ", Advice.EXAMINE));
-        }
+    private Remedy remedy(Group group) {
         if (!group.isCreated()) {
-            return Advice.of(
-                    "let your program start the group on a node in another zone; then give it the vote of one in this zone: ",
-                    new MemberAdvice("GROUP").replace("OLD-ID"));
+            return group.name().equals(Groups.CATALOG) ? Remedy.CHANGE_VOTES : Remedy.REPLACE_VOTER;
         }
-        if (canSpread(group.kind(), voters.size())) {
-            boolean isAnyDown = hosts.stream().anyMatch(node -> !node.up());
-            return Advice.of(isAnyDown ? "when all nodes run, " : "", "spread the voters: ", REBALANCE);
+        if (canSpread(group, voters(group).size())) {
+            return Remedy.MOVE;
         }
-        return Advice.of(
-                "the other zones have too few nodes for that many voters, so take a voter out of this zone: ",
-                new MemberAdvice("GROUP").remove("ID"),
-                "; or, in another zone, ",
-                newNode,
-                "; then ",
-                REBALANCE);
+        return canSpread(group, PlacementAdvice.ENOUGH_VOTERS) ? Remedy.REMOVE_VOTER : Remedy.ADD_NODE;
     }
 
-    /** Returns whether the nodes can take this many voters with less than half of them in each zone. */
-    private boolean canSpread(String kind, int voters) {
-        List<Node> capable = hosts.stream().filter(node -> node.mayRun(kind)).toList();
+    private Advice advice(Remedy remedy, List<Group> groups) {
+        String when = hosts.stream().allMatch(Node::up) ? "" : "when all nodes run, ";
+        return switch (remedy) {
+            case CHANGE_VOTES ->
+                spreadCatalog(voters(groups.get(0)))
+                        .orElse(Advice.of(
+                                "start the nodes that are down, or remove those that are lost; then: ",
+                                Advice.EXAMINE));
+            case REPLACE_VOTER ->
+                Advice.of(
+                        "let your program start the group on a node in another zone; then give it the vote of one in this zone: ",
+                        commands(groups, MemberAdvice::replace));
+            case MOVE -> Advice.of(when, "spread the voters: ", REBALANCE);
+            case REMOVE_VOTER ->
+                Advice.of(
+                        "the other zones have too few nodes for that many voters, so " + when
+                                + "take a voter out of this zone: ",
+                        commands(groups, MemberAdvice::remove),
+                        "; or, in another zone, " + newNode + "; then ",
+                        REBALANCE);
+            case ADD_NODE ->
+                Advice.of(
+                        "fewer than three zones have a node with the kind and the disk space; provide these, or, in another zone, ",
+                        newNode + "; then ",
+                        REBALANCE);
+        };
+    }
+
+    /** Returns a command about the surplus voter of each group that a finding names. */
+    private Advice commands(List<Group> groups, BiFunction<MemberAdvice, String, Advice> command) {
+        return groups.stream()
+                .limit(GroupsExamination.NAMED_GROUPS)
+                .map(group -> command.apply(
+                        new MemberAdvice(group.name()),
+                        surplus(criticalZone(voters(group))).id()))
+                .reduce((one, other) -> Advice.of(one, "; ", other))
+                .orElseThrow();
+    }
+
+    /** Returns the voter that a zone gives up: one that is down, or else the last. */
+    private static Node surplus(List<Node> zone) {
+        return zone.stream()
+                .min(Comparator.comparing(Node::up).thenComparing(Node::id, Comparator.reverseOrder()))
+                .orElseThrow();
+    }
+
+    /** Returns whether the nodes can take this many voters of a group with less than half of them in each zone. */
+    private boolean canSpread(Group group, int voters) {
+        Set<String> current = group.votersAfterMove();
+        List<Node> capable = hosts.stream()
+                .filter(node -> current.contains(node.id())
+                        || (node.mayRun(group.kind()) && node.availableBytes().orElse(Long.MAX_VALUE) > group.bytes()))
+                .toList();
         int capacity = byZone(capable).values().stream()
                 .mapToInt(zone -> Math.min(zone.size(), (voters - 1) / 2))
                 .sum();
@@ -160,11 +210,13 @@ final class ZoneFindings {
             return Optional.empty();
         }
         for (List<Node> zone = criticalZone(voters); !zone.isEmpty(); zone = criticalZone(voters)) {
-            Node demoted = zone.stream()
-                    .min(Comparator.comparing(Node::up).thenComparing(Node::id, Comparator.reverseOrder()))
-                    .orElseThrow();
+            Node demoted = surplus(zone);
             voters.remove(demoted);
             commands.add(change.demote(demoted.id()));
+        }
+        // Another finding may say to remove the voter that is down. Both together could leave two voters.
+        if (!voters.stream().allMatch(Node::up)) {
+            return Optional.empty();
         }
         return commands.stream()
                 .reduce((one, other) -> Advice.of(one, "; ", other))

@@ -2,8 +2,14 @@ package io.raftlite.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Node;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ZoneFindingsTest {
     private static final String CATALOG = "raft-client --group _catalog members ";
@@ -91,5 +97,39 @@ class ZoneFindingsTest {
                 .asString()
                 .contains("start the nodes that are down")
                 .doesNotContain("mote");
+    }
+
+    @Test
+    void the_catalog_demotes_no_running_voter_while_another_may_be_lost() {
+        assertThat(findings("a1 b2 c3! d1", "_catalog=abcd"))
+                .singleElement()
+                .asString()
+                .doesNotContain("demote");
+    }
+
+    @Test
+    void the_commands_name_each_group_and_its_voter() {
+        assertThat(findings("a1 b2 c3 d1", "x=abcd", "y=abcd", "fixed=abd"))
+                .asString()
+                .contains(
+                        "raft-client --group x members remove d; raft-client --group y members remove d;",
+                        "raft-client --group fixed members replace d NEW-ID");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"store, 0", "ledger, 1000000"})
+    void a_group_that_the_third_zone_cannot_take_keeps_its_three_voters_and_needs_a_node(String kind, long bytes) {
+        OverviewResponse twoZones = Overviews.of("a1 b2 d1", "x=abd");
+        List<Node> nodes = new ArrayList<>(twoZones.nodes());
+        OptionalLong space = OptionalLong.of(bytes);
+        nodes.add(new Node("c", "c", "http://c", "3", true, false, false, true, List.of(kind), space, space));
+
+        String advice = ZoneFindings.of(new OverviewResponse(nodes, twoZones.groups()), "start a new node")
+                .get(0)
+                .adviceForShell();
+
+        assertThat(advice)
+                .contains("the kind and the disk space", "start a new node")
+                .doesNotContain("remove");
     }
 }
