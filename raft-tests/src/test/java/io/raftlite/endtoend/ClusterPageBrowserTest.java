@@ -100,6 +100,21 @@ class ClusterPageBrowserTest {
     }
 
     @Test
+    void a_node_that_has_joined_links_to_its_own_page_of_a_group() throws Exception {
+        try (BrowserTab tab = new BrowserTab(directory);
+                RealCluster cluster = new RealCluster(directory, 2, "--groups")) {
+            cluster.useIds();
+            cluster.startAll();
+            cluster.join("C", "A");
+            create(cluster.url("A"), "orders", "A,C");
+
+            tab.open(cluster.url("C"));
+
+            tab.awaitText("a[href='groups/orders/']", "orders");
+        }
+    }
+
+    @Test
     void a_thousand_groups_fit_a_phone_with_the_worst_first() throws Exception {
         try (BrowserTab tab = new BrowserTab(directory);
                 RealCluster cluster = new RealCluster(directory, 1, "--groups")) {

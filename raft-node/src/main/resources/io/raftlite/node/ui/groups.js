@@ -55,7 +55,8 @@ async function refresh() {
     // The first request may wait for the user to type a token, so it has no timeout.
     self ??= (await call("/groups")).id;
     const overview = await call("/api/v1/overview", {signal: AbortSignal.timeout(TIMEOUT)});
-    cluster = {...judge(overview), self};
+    // A node that has joined calls itself by its address, and has another id in the cluster.
+    cluster = {...judge(overview), self: overview.nodes.find(node => [node.id, node.url].includes(self))?.id};
     gone.open();
     showVerdict(verdictOf(cluster));
     showFigures(cluster);

@@ -32,7 +32,7 @@ const statesAt = ({replicas, move}, id) => [
 
 /* Prefers this node, which has the token already. Another node is asked only if the group does not run here. */
 function linkTo(group) {
-  const running = cluster.nodes.filter(node => node.up && group.replicas.some(replica => replica.node === node.id));
+  const running = cluster.nodes.filter(node => node.up && group.replicas.some(replica => replica.node === node.id && replica.state !== "starting"));
   const isHere = running.some(node => node.id === cluster.self);
   const other = isHere ? undefined : running.find(node => isOther(node.url));
   return running.length === 0 ? null : `${other ? pageAt(other.url) : ""}groups/${encodeURIComponent(group.name)}/`;
