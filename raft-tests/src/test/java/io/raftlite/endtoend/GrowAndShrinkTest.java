@@ -19,16 +19,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grows a cluster of real processes from three nodes to six, in three zones, and shrinks it again, under load. */
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class GrowAndShrinkTest {
     private static final Map<String, String> ZONES =
             Map.of("A", "one", "B", "two", "C", "three", "D", "one", "E", "two", "F", "three");
@@ -36,6 +39,7 @@ class GrowAndShrinkTest {
     private static final List<String> GROUPS =
             IntStream.range(0, 60).mapToObj(i -> "g" + i).toList();
     private static final Duration WAIT = Duration.ofMinutes(5);
+    private static final int PARALLEL = 8;
 
     @TempDir
     Path directory;
@@ -58,11 +62,8 @@ class GrowAndShrinkTest {
                             .build();
                     GroupLoad load = new GroupLoad(client)) {
                 run("health", "--all", "--wait", "2m");
-                for (String group : GROUPS) {
-                    assertThat(client.admin().createGroup(group, "store", 3, WAIT))
-                            .isTrue();
-                    load.add(group);
-                }
+                createGroups(client);
+                GROUPS.forEach(load::add);
                 var unused = observer.scheduleWithFixedDelay(this::countVoters, 0, 200, TimeUnit.MILLISECONDS);
 
                 grow(client);
@@ -77,12 +78,28 @@ class GrowAndShrinkTest {
         }
     }
 
+    /** A create waits for the first election of its group, so sixty in turn would take minutes. */
+    private static void createGroups(RaftClient client) {
+        ExecutorService creators = Executors.newFixedThreadPool(PARALLEL);
+        try {
+            GROUPS.stream()
+                    .map(group -> CompletableFuture.supplyAsync(
+                            () -> client.admin().createGroup(group, "store", 3, WAIT), creators))
+                    .toList()
+                    .forEach(created -> assertThat(created.join()).isTrue());
+        } finally {
+            creators.shutdownNow();
+        }
+    }
+
     private void grow(RaftClient client) throws InterruptedException {
         for (String node : NEW_NODES) {
             cluster.prepare(node, "A");
             start(node);
         }
-        await().atMost(WAIT).until(() -> client.admin().planRebalance().moves().size() == 90);
+        await().pollInterval(Duration.ofSeconds(1))
+                .atMost(WAIT)
+                .until(() -> client.admin().planRebalance().moves().size() == 90);
 
         RunningProcess rebalance = cluster.beginClient("groups", "rebalance", "--yes");
         rebalance.awaitLine("the tenth move", line -> line.endsWith("(10 of 90)"));
@@ -90,7 +107,7 @@ class GrowAndShrinkTest {
         rebalance.kill();
         start("E");
         run("health", "--all", "--wait", "2m");
-        run("groups", "rebalance", "--yes");
+        run("groups", "rebalance", "--yes", "--parallel", String.valueOf(PARALLEL));
 
         assertThat(run("groups", "rebalance")).contains("nothing to move");
         List<Groups.Group> groups = created(client);
