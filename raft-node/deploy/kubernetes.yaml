@@ -6,7 +6,8 @@
 #   done
 # If a majority of the volumes is lost, see "Recover from a lost majority" in the manual:
 #   kubectl exec raft-lite-1 -- raft-client recover --lost raft-lite-0,raft-lite-2
-# With groups, run "raft-client groups rebalance --yes" after scaling up. To scale down, see "As a service" in the manual.
+# For groups, add RAFT_GROUPS with the value "true" to env before the first start. Then run "raft-client groups rebalance --yes"
+# after scaling up. To scale down, see "As a service" in the manual.
 apiVersion: v1
 kind: Service
 metadata:
@@ -88,7 +89,7 @@ spec:
               labelSelector:
                 matchLabels:
                   app: raft-lite
-      # DoNotSchedule enforces the spread, but starts no pod on a machine without this label.
+      # The spread is only preferred. If all machines have the zone label, enforce it with DoNotSchedule.
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1

@@ -99,6 +99,8 @@ class ScalingTest {
                 founders,
                 "RAFT_DATA",
                 data.resolve("node").toString()));
+        // Kubernetes gives a pod without the zone label an empty variable.
+        environment.put("RAFT_ZONE", "");
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
         if (script.equals(beforeStop)) {
             environment.put("RAFT_ENDPOINTS", url(pod));
