@@ -28,17 +28,13 @@ record PlacementRequests(OverviewResponse overview) {
         return new PlacementRequests(new GroupRequests(cluster).overview(Overview.RETRY_TIMEOUT));
     }
 
-    /** Asks twice only instead of a refusal, so that a machine that is switched off does not delay each create further. */
+    /** Asks twice only if the group needs it, so that a machine that is switched off does not delay each create further. */
     static List<String> chooseNodes(ClientContext cluster, String name, String kind, int replicas) {
         OverviewResponse first = new GroupRequests(cluster).overview();
-        try {
-            return new PlacementRequests(first).choose(name, kind, replicas);
-        } catch (Refused refusal) {
-            if (first.isAllUp()) {
-                throw refusal;
-            }
-            return retry(cluster).choose(name, kind, replicas);
-        }
+        PlacementRequests requests = Planner.lacksNodesThatAreDown(first, name, kind, replicas)
+                ? retry(cluster)
+                : new PlacementRequests(first);
+        return requests.choose(name, kind, replicas);
     }
 
     private List<String> choose(String name, String kind, int replicas) {

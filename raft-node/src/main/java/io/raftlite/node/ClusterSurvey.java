@@ -81,20 +81,11 @@ final class ClusterSurvey {
         return admin.orElseThrow(() -> new IllegalStateException(MultiGroupRoutes.NO_KINDS))
                 .read(name, wait)
                 .thenCompose(current -> overview())
-                .thenCompose(cluster -> chooseOrRetry(cluster, name, kind, replicas));
-    }
-
-    /** Asks again before it refuses, because a node that seems down may only be busy. */
-    private CompletableFuture<List<String>> chooseOrRetry(
-            OverviewResponse first, String name, String kind, int replicas) {
-        try {
-            return CompletableFuture.completedFuture(choose(first, name, kind, replicas));
-        } catch (Rejected refusal) {
-            if (first.isAllUp()) {
-                throw refusal;
-            }
-            return overview(Overview.RETRY_TIMEOUT).thenApply(second -> choose(second, name, kind, replicas));
-        }
+                // A node that seems down may only be busy.
+                .thenCompose(first -> Planner.lacksNodesThatAreDown(first, name, kind, replicas)
+                        ? overview(Overview.RETRY_TIMEOUT)
+                        : CompletableFuture.completedFuture(first))
+                .thenApply(cluster -> choose(cluster, name, kind, replicas));
     }
 
     /** Counts the earlier choices that the catalog lacks. Otherwise concurrent creates would all take the emptiest nodes. */

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -182,9 +183,10 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_that_misses_one_survey_does_not_count_as_down() {
         missesNextSurvey.add("C");
-        assertThat(admin.chooseNodes("orders", "store", 3)).hasSize(3);
+        assertThat(admin.chooseNodes("orders", "store", 2)).contains("C");
 
         missesNextSurvey.add("C");
         assertThat(nodes.get("A").create("orders", "store", 3, WAIT).join()).isTrue();

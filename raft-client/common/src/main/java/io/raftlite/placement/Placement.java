@@ -9,7 +9,7 @@ import java.util.List;
 /** The voters of one group during the planning. The moves are the difference from its first voters, so no replica moves twice. */
 final class Placement {
     /** What a new member needs on a disk before its first write. */
-    private static final long MIN_BYTES = 64 << 10;
+    static final long MIN_BYTES = 64 << 10;
 
     private final Group group;
     private final List<Host> firstVoters;

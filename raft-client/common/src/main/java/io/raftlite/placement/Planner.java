@@ -122,6 +122,17 @@ public final class Planner {
         return nodes;
     }
 
+    /** Returns whether the nodes that are down may be the reason why a new group is refused, or gets two voters in one zone. */
+    public static boolean lacksNodesThatAreDown(OverviewResponse cluster, String name, String kind, int replicas) {
+        Planner planner = new Planner(cluster);
+        long zonesUp = planner.hosts.values().stream()
+                .filter(host -> host.node().up() && host.runs(kind) && host.hasCapacity(Placement.MIN_BYTES))
+                .map(Host::zone)
+                .distinct()
+                .count();
+        return zonesUp < replicas && !cluster.isAllUp() && planner.find(name).isEmpty();
+    }
+
     /** Returns the ids of further voters for a run-time group; fewer than {@code count} if no other node can take it. */
     public List<String> addVoters(String group, int count) {
         return find(group).map(placement -> add(placement, count)).orElse(List.of());
