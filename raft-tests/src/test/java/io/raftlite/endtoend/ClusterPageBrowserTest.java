@@ -29,7 +29,7 @@ class ClusterPageBrowserTest {
     /** Replaces the overview: 1,000 groups on six nodes. One lags, one moves, and one has two voters in a zone. */
     private static final String THOUSAND_GROUPS = """
             const nodes = [...'ABCDEF'].map((id, i) =>
-              ({id, name: id, url: location.origin, zone: 'eu-1' + 'abc'[i % 3], up: true, freeBytes: 5e10}));
+              ({id, name: 'raft-lite-' + i, url: location.origin, zone: 'eu-1' + 'abc'[i % 3], up: true, freeBytes: 5e10}));
             const groups = Array.from({length: 1000}, (_, i) => ({
               name: 'tenant-' + i, bytes: 1e6, tolerates: 1, move: i === 800 ? {from: 'C', to: 'F'} : null,
               replicas: [0, 1, i === 700 ? 3 : 2].map(k => ({node: nodes[(i + k) % 6].id, voter: true,
@@ -127,6 +127,9 @@ class ClusterPageBrowserTest {
             tab.awaitText("h1", "Degraded, tolerates the loss of 1 node, but of no zone");
             tab.awaitText(NAMES, "tenant-900\\|tenant-700\\|tenant-800\\|tenant-0\\|.*");
             assertThat(tab.evaluate("document.documentElement.scrollWidth")).isEqualTo("390");
+            tab.awaitText("#matrix-head span", "Group\\|raft-lite-0\\|.*");
+            assertThat(tab.evaluate("document.getElementById('matrix').getBoundingClientRect().right < 390"))
+                    .isEqualTo("true");
             tab.evaluate("document.getElementById('groups-title').scrollIntoView()");
             tab.picture("cluster-phone.png");
             tab.type("#next", ENTER);

@@ -5,6 +5,7 @@ import {isOther, pageAt} from "./gone.js";
 import {number, plural, shortName, size} from "./words.js";
 
 const PAGE = 50;
+const NAME_LENGTH = 16;
 
 /* Each state has its own shape. Leader, follower and learner have those of the ring. */
 const SHAPES = {
@@ -73,7 +74,7 @@ export function showMatrix(latest = cluster) {
     ({id}) => html("th", {scope: "col", class: id === " size" ? "number" : null}, html("span"), html("small")),
     (cell, column) => {
       set(cell, "title", column.name);
-      write(cell.firstChild, column.label ?? shortName(column.name));
+      write(cell.firstChild, column.label ?? shortName(column.name, NAME_LENGTH));
       write(cell.lastChild, column.zone ?? "");
     });
   sync(byId("group-rows"), rows, group => group.name, () => html("tr"), fillRow);

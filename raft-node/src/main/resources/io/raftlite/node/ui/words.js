@@ -37,10 +37,10 @@ export const list = names => names.length < 2
   ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names[names.length - 1]}`;
 
 /* A name that fits into a shape: the host without its domain and group, or the end of an address. */
-export function shortName(name) {
+export function shortName(name, length = 9) {
   const plain = name.replace(/^https?:\/\//, "").replace(/(\/groups)?\/[a-z0-9_-]+$/, "");
   const host = /^[\d.:[\]a-f]+$/i.test(plain) ? plain : plain.replace(/\.[^:]*/, "");
-  return host.length <= 9 ? host : `…${host.slice(-8)}`;
+  return host.length <= length ? host : `…${host.slice(1 - length)}`;
 }
 
 /* Terms cycle through eight colours, as on the page of a simulated run. */
