@@ -105,6 +105,7 @@ class ClusterPageBrowserTest {
                 RealCluster cluster = new RealCluster(directory, 2, "--groups")) {
             cluster.useIds();
             cluster.startAll();
+            create(cluster.url("A"), "first", "A,B");
             cluster.join("C", "A");
             create(cluster.url("A"), "orders", "A,C");
 
