@@ -4,6 +4,7 @@ import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Groups.Node;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -15,6 +16,7 @@ import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,17 +145,24 @@ record GroupRequests(ClientContext cluster) {
         cluster.requireOpen();
         Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
         for (URI node : nodes) {
-            responses.put(
-                    node,
-                    cluster.caller()
-                            .get(node, path, Durations.min(cluster.timeout(), timeout))
-                            .handle((response, failure) -> Optional.ofNullable(response)));
+            Deadline deadline = Deadline.in(Durations.min(cluster.timeout(), timeout));
+            responses.put(node, get(node, path, deadline).handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
         responses.forEach((node, response) -> response.join()
                 .filter(NodeResponse::isFromNode)
                 .ifPresent(list -> lists.put(node, RecordJson.read(GroupsResponse.class, list.json()))));
         return lists;
+    }
+
+    /** A request for a member that has missed its probe times out early, so a survey with a long timeout repeats it. */
+    private CompletableFuture<NodeResponse> get(URI node, String path, Deadline deadline) {
+        return cluster.caller().get(node, path, deadline.timeout()).exceptionallyCompose(failure -> {
+            Duration left = deadline.left();
+            boolean isEarlyTimeout =
+                    failure.getCause() instanceof InterruptedIOException && left.compareTo(MAX_TIMEOUT) > 0;
+            return isEarlyTimeout ? get(node, path, Deadline.in(left)) : CompletableFuture.failedFuture(failure);
+        });
     }
 
     /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
