@@ -1,6 +1,7 @@
 package io.raftlite.node.cli;
 
 import io.raftlite.node.NodeException;
+import io.raftlite.node.engine.InliningLimits;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -38,6 +39,7 @@ public final class NodeProgram {
     /** Runs the program; ends the process with 0, 1 (could not start, or halted), 2 (usage) or 70 (a bug). */
     public static void main(String[] arguments) {
         shortenDnsCacheTtl();
+        InliningLimits.enableByDefault();
         PrintWriter out = new PrintWriter(System.out, true, charset());
         PrintWriter err = new PrintWriter(System.err, true, charset());
         System.exit(run(out, err, arguments));

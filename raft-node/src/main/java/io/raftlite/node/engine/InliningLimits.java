@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
  * once for each. So it compiles the logger, the sockets and the thread pools again into dozens of our methods, and on a small
  * machine the hot ones wait for minutes. A compiler directive keeps it from inlining our outer layers and these libraries.
  * It concerns the methods of this library alone. Later versions of Java count differently.
+ *
+ * <p>A directive stays in the JVM for good, so an application must ask for it with {@code -Draftlite.compilerDirective=true}.
  */
 public final class InliningLimits {
     private static final Logger logger = LoggerFactory.getLogger(InliningLimits.class);
@@ -37,11 +39,16 @@ public final class InliningLimits {
 
     private InliningLimits() {}
 
+    /** Asks for the directive, unless the user has decided. Only for a program that has its JVM to itself. */
+    public static void enableByDefault() {
+        System.getProperties().putIfAbsent(PROPERTY, "true");
+    }
+
     /** Counts a group that starts in this process, and adds the directive once there are many. */
     public static void count(Executor background) {
         if (GROUPS.incrementAndGet() == MANY_GROUPS
                 && Runtime.version().feature() == 17
-                && !"false".equals(System.getProperty(PROPERTY))) {
+                && Boolean.getBoolean(PROPERTY)) {
             background.execute(() -> {
                 try {
                     logger.debug("adds a compiler directive: {}", add());
