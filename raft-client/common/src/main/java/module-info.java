@@ -3,6 +3,7 @@
 @SuppressWarnings("module")
 module io.raftlite.common {
     requires transitive com.google.gson;
+    requires transitive okhttp3;
     requires org.slf4j;
     requires static org.jspecify;
 

@@ -200,9 +200,8 @@ final class BugReportWriter {
 
     /** Removes a list, and returns it as lines. */
     private static String lines(JsonObject parent, String name, Function<JsonElement, String> line) {
-        String lines = Json.array(parent, name).asList().stream()
-                .map(one -> line.apply(one) + "\n")
-                .collect(Collectors.joining());
+        String lines =
+                Json.elements(parent, name).map(one -> line.apply(one) + "\n").collect(Collectors.joining());
         parent.remove(name);
         return lines;
     }

@@ -9,6 +9,7 @@ import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
+import io.raftlite.common.Libraries;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.tls.TlsFiles;
 import java.net.URI;
@@ -114,11 +115,14 @@ public final class RaftClient implements AutoCloseable {
      * line, {@code http://} may be left out, and a text may have several endpoints with commas between them.
      */
     public static RaftClient connect(String... endpoints) {
-        return connect(Endpoint.list(String.join(",", endpoints), "http://"));
+        return builder()
+                .endpoints(Endpoint.list(String.join(",", endpoints), "http://"))
+                .build();
     }
 
     /** Returns a builder for a client with other settings. */
     public static Builder builder() {
+        Libraries.requireForClient();
         return new Builder();
     }
 

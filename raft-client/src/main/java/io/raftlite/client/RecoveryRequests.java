@@ -161,7 +161,7 @@ record RecoveryRequests(ClientContext cluster) {
     }
 
     private static List<String> texts(JsonObject json, String name) {
-        return Json.array(json, name).asList().stream()
+        return Json.elements(json, name)
                 .filter(JsonElement::isJsonPrimitive)
                 .map(JsonElement::getAsString)
                 .toList();

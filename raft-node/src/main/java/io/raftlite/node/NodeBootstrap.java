@@ -432,6 +432,7 @@ final class NodeBootstrap {
     }
 
     private static String check(NodeConfig config, Path nodeData) throws NodeException {
+        NodeHost.requireLibraries();
         NodeHost.requireFreePort(config);
         PeerApiClient peers;
         try (NodeSecurity files = NodeSecurity.of(config)) {
@@ -458,6 +459,7 @@ final class NodeBootstrap {
 
     /** Checks whether a node with groups could start. */
     static void checkGroups(NodeConfig config, boolean hasCatalog) throws NodeException {
+        NodeHost.requireLibraries();
         NodeHost.requireFreePort(config);
         NodeSecurity.of(config).close();
         try {

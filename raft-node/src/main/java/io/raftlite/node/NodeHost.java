@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.common.Libraries;
 import io.raftlite.common.Platform;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
@@ -154,6 +155,7 @@ final class NodeHost implements EngineHost, AutoCloseable {
 
     /** Creates the host of one group at {@code /}, which has the data directory to itself. */
     static NodeHost plain(NodeConfig config) throws NodeException {
+        requireLibraries();
         if (!config.tuning().isMounted()) {
             requireFreePort(config);
         }
@@ -162,8 +164,16 @@ final class NodeHost implements EngineHost, AutoCloseable {
 
     /** Creates the host of any number of groups below {@code /groups}, which share one log. */
     static NodeHost ofGroups(NodeConfig config) throws NodeException {
+        requireLibraries();
         requireFreePort(config);
         return new NodeHost(config, false);
+    }
+
+    static void requireLibraries() throws NodeException {
+        Optional<String> problem = Libraries.problemOfNode();
+        if (problem.isPresent()) {
+            throw new NodeException(problem.orElseThrow());
+        }
     }
 
     static void requireFreePort(NodeConfig config) throws NodeException {

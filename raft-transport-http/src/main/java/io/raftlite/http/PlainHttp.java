@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.HttpRetries;
 import io.raftlite.common.ShortCacheDns;
 import java.io.IOException;
 import java.net.Proxy;
@@ -43,14 +44,13 @@ public final class PlainHttp {
      * <p>It has no TLS, because loading the trusted certificates would delay the start of a node.
      */
     public static OkHttpClient.Builder client() {
-        return new OkHttpClient.Builder()
+        return HttpRetries.off(new OkHttpClient.Builder())
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
                 .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
                 .addNetworkInterceptor(PlainHttp::withoutDelay)
                 .connectionPool(pool(MAX_IDLE))
-                .retryOnConnectionFailure(false)
                 .followRedirects(false);
     }
 

@@ -68,8 +68,7 @@ public final class BoundedJson extends JsonReader {
     }
 
     /**
-     * Returns a reader of standard JSON; an older Gson accepts a little more. The caller limits the number of values that it
-     * keeps, and the size of their strings.
+     * Returns a reader of standard JSON. The caller limits the number of values that it keeps, and the size of their strings.
      *
      * @throws CharacterCodingException here or from the reader, if the bytes are not UTF-8
      */
@@ -78,7 +77,7 @@ public final class BoundedJson extends JsonReader {
         Reader text = utf8.remaining() <= MAX_COPIED_BYTES
                 ? new StringReader(decoder.decode(utf8.duplicate()).toString())
                 : new InputStreamReader(stream(utf8.duplicate()), decoder);
-        JsonReader reader = new BoundedJson(text, Integer.MAX_VALUE);
+        JsonReader reader = new BoundedJson(HAS_STRICTNESS ? text : new StrictJsonText(text), Integer.MAX_VALUE);
         if (HAS_STRICTNESS) {
             reader.setStrictness(Strictness.STRICT);
         }

@@ -12,6 +12,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -160,13 +161,16 @@ public final class RecordJson {
 
     private static Object container(Type container, Type content, @Nullable JsonElement json) {
         if (container == List.class) {
-            List<JsonElement> items = json instanceof JsonArray array ? array.asList() : List.of();
+            List<JsonElement> items = new ArrayList<>();
+            if (json instanceof JsonArray array) {
+                array.forEach(items::add);
+            }
             return items.stream().flatMap(item -> find(content, item).stream()).toList();
         }
         if (container == Map.class) {
             Map<String, Object> fields = new LinkedHashMap<>();
             if (json instanceof JsonObject object) {
-                object.asMap().forEach((name, field) -> fields.put(name, value(content, field)));
+                object.entrySet().forEach(field -> fields.put(field.getKey(), value(content, field.getValue())));
             }
             return Collections.unmodifiableMap(fields);
         }

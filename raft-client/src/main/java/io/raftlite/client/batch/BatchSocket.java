@@ -1,9 +1,9 @@
 package io.raftlite.client.batch;
 
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.common.HttpUpgrade;
 import io.raftlite.protocol.StreamFrames;
 import java.io.BufferedInputStream;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,7 +43,7 @@ final class BatchSocket {
     }
 
     private final Socket socket;
-    private final okio.Socket upgraded;
+    private final HttpUpgrade upgrade;
     private final Optional<String> authorization;
     private final Input input;
     private final DataInputStream in;
@@ -53,7 +52,7 @@ final class BatchSocket {
 
     BatchSocket(HttpCaller.Upgraded connection) throws IOException {
         this.socket = connection.socket();
-        this.upgraded = connection.streams();
+        this.upgrade = connection.upgrade();
         this.authorization = connection.authorization();
         this.input = new Input(socket.getInputStream());
         this.in = new DataInputStream(input);
@@ -115,18 +114,12 @@ final class BatchSocket {
 
     /** Aborts reads and writes at once; closing a TLS socket would wait for a blocked write. Thread-safe. */
     void cancel() {
-        upgraded.cancel();
+        upgrade.cancel();
     }
 
     /** Returns the connection to OkHttp's bookkeeping. */
     void close() {
         cancel();
-        for (Closeable half : List.of(upgraded.getSink(), upgraded.getSource())) {
-            try {
-                half.close();
-            } catch (IOException canceled) {
-                // The socket is closed already.
-            }
-        }
+        upgrade.close();
     }
 }

@@ -69,7 +69,7 @@ record Manifest(Path file, String node, BackupOrigin origin, SortedMap<String, G
                             Json.string(group, "cluster"),
                             Json.number(group, "logId"),
                             Json.string(group, "kind"),
-                            Json.array(group, "nodes").asList().stream()
+                            Json.elements(group, "nodes")
                                     .filter(JsonElement::isJsonPrimitive)
                                     .map(JsonElement::getAsString)
                                     .toList(),

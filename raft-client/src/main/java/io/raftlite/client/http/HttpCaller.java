@@ -1,6 +1,8 @@
 package io.raftlite.client.http;
 
 import io.raftlite.common.Durations;
+import io.raftlite.common.HttpRetries;
+import io.raftlite.common.HttpUpgrade;
 import io.raftlite.common.ShortCacheDns;
 import io.raftlite.common.Timer;
 import io.raftlite.protocol.CommandFrames;
@@ -31,7 +33,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import okhttp3.Call;
 import okhttp3.Callback;
-import okhttp3.Connection;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
@@ -45,6 +46,7 @@ import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okio.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one request to one node, once. The callers decide whether to repeat it, because they know what it does. */
@@ -86,38 +88,19 @@ public final class HttpCaller implements AutoCloseable {
     /**
      * A connection that no longer carries HTTP.
      *
-     * @param streams OkHttp's view of the socket, through which it must be closed
+     * @param upgrade the owner of the socket, through which it must be closed
      * @param authorization the header with which it was opened
      */
-    public record Upgraded(Socket socket, okio.Socket streams, Optional<String> authorization) {}
+    public record Upgraded(Socket socket, HttpUpgrade upgrade, Optional<String> authorization) {}
 
-    /** Tracks whether a request was sent, and on which socket. */
+    /** Tracks whether a request was sent. */
     private final class Progress extends EventListener {
-        private final long startNanos = System.nanoTime();
         private volatile boolean isSent;
         private volatile boolean isLate;
-        private volatile @Nullable Socket socket;
 
         @Override
         public void secureConnectStart(Call call) {
             security.refresh();
-        }
-
-        /** Subtracts the time in the queue: OkHttp measures the timeout from the end of the queue, not from the call. */
-        @Override
-        public void dispatcherQueueEnd(Call call, Dispatcher dispatcher) {
-            long leftNanos = call.timeout().timeoutNanos() - (System.nanoTime() - startNanos);
-            if (leftNanos > 0) {
-                call.timeout().timeout(leftNanos, TimeUnit.NANOSECONDS);
-            } else {
-                isLate = true;
-                call.cancel();
-            }
-        }
-
-        @Override
-        public void connectionAcquired(Call call, Connection connection) {
-            socket = connection.socket();
         }
 
         @Override
@@ -187,9 +170,9 @@ public final class HttpCaller implements AutoCloseable {
                                 : List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
                 .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
-                .retryOnConnectionFailure(false)
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
+                .addInterceptor(HttpCaller::unlessLate)
                 .addInterceptor(routes)
                 .addNetworkInterceptor(new SocketInterceptor())
                 .addNetworkInterceptor(HttpCaller::withoutRetry)
@@ -198,7 +181,18 @@ public final class HttpCaller implements AutoCloseable {
                 .readTimeout(Duration.ZERO)
                 .writeTimeout(Duration.ZERO)
                 .eventListenerFactory(HttpCaller::progress);
+        HttpRetries.off(client);
         this.client = (endpoints.hasEncrypted() ? security.secure(client) : client).build();
+    }
+
+    /** Fails a request whose deadline has passed in the queue, so that it is certainly not sent. */
+    private static Response unlessLate(Interceptor.Chain chain) throws IOException {
+        Timeout timeout = chain.call().timeout();
+        if (timeout.hasDeadline() && timeout.deadlineNanoTime() - System.nanoTime() <= 0) {
+            progress(chain.call()).isLate = true;
+            throw new IOException("the deadline has passed");
+        }
+        return chain.proceed(chain.request());
     }
 
     /** After 503 with Retry-After: 0, OkHttp sends a request again, although retries and redirects are off. */
@@ -309,6 +303,8 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     private void enqueue(URI node, ClientRequest clientRequest, Call call, CompletableFuture<NodeResponse> result) {
+        // OkHttp measures a timeout from the end of its queue; a deadline includes the time in the queue.
+        call.timeout().deadline(call.timeout().timeoutNanos(), TimeUnit.NANOSECONDS);
         call.enqueue(new Callback() {
             @Override
             public void onFailure(Call failed, IOException cause) {
@@ -389,16 +385,18 @@ public final class HttpCaller implements AutoCloseable {
                 .url(url)
                 .header("Connection", "upgrade")
                 .header("Upgrade", StreamFrames.PROTOCOL);
-        Call call = prepare(request, ClientRequest.get(url), MAX_CONNECT);
-        try (Response response = call.execute()) {
-            okio.Socket upgraded = response.socket();
-            if (upgraded == null) {
-                throw new ProtocolException("it responds with status " + response.code());
-            }
+        HttpUpgrade upgrade = new HttpUpgrade(client, request.build());
+        upgrade.call().timeout().timeout(MAX_CONNECT.toMillis(), TimeUnit.MILLISECONDS);
+        try (Response response = upgrade.execute()) {
+            Socket socket = upgrade.socket()
+                    .orElseThrow(() -> new ProtocolException("it responds with status " + response.code()));
             return new Upgraded(
-                    Objects.requireNonNull(progress(call).socket),
-                    upgraded,
-                    Optional.ofNullable(call.request().header("Authorization")));
+                    socket,
+                    upgrade,
+                    Optional.ofNullable(upgrade.call().request().header("Authorization")));
+        } catch (IOException failure) {
+            upgrade.close();
+            throw failure;
         }
     }
 

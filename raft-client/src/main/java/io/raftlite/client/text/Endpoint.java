@@ -5,11 +5,11 @@ import com.google.gson.JsonObject;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringTokenizer;
 import java.util.regex.Pattern;
-import okhttp3.Credentials;
 import okhttp3.HttpUrl;
 
 /**
@@ -42,7 +42,10 @@ public record Endpoint(URI url, String authorization) {
             String path = uri.getRawPath().replaceFirst("/+$", "");
             String authorization = authority.equals(hostAndPort)
                     ? ""
-                    : Credentials.basic(read.username(), read.password(), StandardCharsets.UTF_8);
+                    : "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString(
+                                            (read.username() + ":" + read.password()).getBytes(StandardCharsets.UTF_8));
             return Optional.of(new Endpoint(URI.create(read.scheme() + "://" + hostAndPort + path), authorization));
         } catch (IllegalArgumentException noAddress) {
             return Optional.empty();
@@ -106,7 +109,7 @@ public record Endpoint(URI url, String authorization) {
 
     /** Parses the addresses of members in an array of a response. */
     public static List<URI> members(JsonObject parent, String name) {
-        return Json.array(parent, name).asList().stream()
+        return Json.elements(parent, name)
                 .filter(JsonElement::isJsonPrimitive)
                 .flatMap(address -> member(address.getAsString()).stream())
                 .toList();

@@ -8,6 +8,8 @@ import io.raftlite.common.BoundedJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Reads the fields of JSON responses. A missing field, or one of another type, has a default value: empty, 0 or false. */
 public final class Json {
@@ -44,9 +46,14 @@ public final class Json {
         return element != null && element.isJsonArray() ? element.getAsJsonArray() : new JsonArray();
     }
 
+    /** Returns the elements of an array. */
+    public static Stream<JsonElement> elements(JsonObject parent, String name) {
+        return StreamSupport.stream(array(parent, name).spliterator(), false);
+    }
+
     /** Returns the objects in an array. */
     public static List<JsonObject> objects(JsonObject parent, String name) {
-        return array(parent, name).asList().stream()
+        return elements(parent, name)
                 .flatMap(element -> object(element).stream())
                 .toList();
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 import okhttp3.Call;
 import okhttp3.Response;
 import okio.BufferedSource;
@@ -97,7 +98,10 @@ final class MemberFeedReader implements AutoCloseable {
     }
 
     private static List<JsonElement> list(JsonObject message, String name) {
-        return message.has(name) ? message.getAsJsonArray(name).asList() : List.of();
+        return message.has(name)
+                ? StreamSupport.stream(message.getAsJsonArray(name).spliterator(), false)
+                        .toList()
+                : List.of();
     }
 
     private synchronized void setState(Object newer) {

@@ -51,8 +51,7 @@ public final class JsonBody {
     private static final int MAX_SHOWN = 100;
 
     /** Gson's advice for programmers, which does not help the client. */
-    private static final String PARSER_ADVICE =
-            "Use JsonReader.setStrictness(Strictness.LENIENT) to accept malformed JSON";
+    private static final Pattern PARSER_ADVICE = Pattern.compile("Use JsonReader\\.\\S+ to accept malformed JSON");
 
     private final String form;
     private final Lists lists;
@@ -98,7 +97,7 @@ public final class JsonBody {
 
     private static String firstLine(Exception failure) {
         String line = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-        return line.replace(PARSER_ADVICE, "unexpected text");
+        return PARSER_ADVICE.matcher(line).replaceAll("unexpected text");
     }
 
     private void readFields(JsonReader json, Map<String, Kind> known) throws IOException {

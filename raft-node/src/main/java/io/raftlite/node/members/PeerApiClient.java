@@ -5,6 +5,7 @@ import com.google.gson.JsonParseException;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.Status;
+import io.raftlite.common.HttpRetries;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
 import io.raftlite.node.access.AuthenticationFilter;
@@ -105,10 +106,9 @@ public final class PeerApiClient implements AutoCloseable {
         this.tokens = tokens;
         this.minTimeout = minTimeout;
         // A connection lasts from one poll to the next. If the peer was restarted, the request is repeated.
-        this.client = new Lazy<>(() -> security.client(STATUS_TIMEOUT)
+        this.client = new Lazy<>(() -> HttpRetries.on(security.client(STATUS_TIMEOUT))
                 .readTimeout(Duration.ZERO)
                 .connectionPool(new ConnectionPool(Configuration.MAX_MEMBERS, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS))
-                .retryOnConnectionFailure(true)
                 .build());
     }
 

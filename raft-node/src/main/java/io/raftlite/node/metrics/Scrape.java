@@ -99,7 +99,17 @@ final class Scrape {
 
     MetricSnapshots end() {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
-        metrics.values().forEach(metric -> all.metricSnapshot(metric.build()));
+        metrics.forEach((metric, values) -> all.metricSnapshot(build(metric, values)));
         return all.build();
+    }
+
+    /** In older versions of the library, the builders have no common method for this. */
+    private static MetricSnapshot build(Metric metric, MetricSnapshot.Builder<?> values) {
+        return switch (metric.kind()) {
+            case GAUGE -> ((GaugeSnapshot.Builder) values).build();
+            case COUNTER -> ((CounterSnapshot.Builder) values).build();
+            case HISTOGRAM -> ((HistogramSnapshot.Builder) values).build();
+            case SUMMARY -> ((SummarySnapshot.Builder) values).build();
+        };
     }
 }

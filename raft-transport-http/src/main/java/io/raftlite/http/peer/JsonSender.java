@@ -3,6 +3,7 @@ package io.raftlite.http.peer;
 import io.raftlite.Entry;
 import io.raftlite.Envelope;
 import io.raftlite.Message;
+import io.raftlite.common.HttpUpgrade;
 import io.raftlite.http.admission.LocalHandshake;
 import io.raftlite.http.codec.JsonDecoder;
 import io.raftlite.http.codec.JsonEncoder;
@@ -183,7 +184,8 @@ public final class JsonSender {
             Request request = request(Rpc.of(message).path(), message.envelope())
                     .post(RequestBody.create(JsonEncoder.encode(message, message.term()), JSON))
                     .build();
-            execute(request, message.envelope(), message);
+            Call call = client.newCall(request);
+            execute(call, call::execute, message.envelope(), message);
         } finally {
             synchronized (this) {
                 queue.inFlight--;
@@ -196,8 +198,8 @@ public final class JsonSender {
     void probe(Envelope hello) {
         if (!isProbing.getAndSet(true)) {
             start(() -> {
-                try {
-                    execute(PeerRequests.upgrade(request(PROBE_PATH, hello)), hello, null);
+                try (HttpUpgrade upgrade = new HttpUpgrade(client, PeerRequests.upgrade(request(PROBE_PATH, hello)))) {
+                    execute(upgrade.call(), upgrade::execute, hello, null);
                 } finally {
                     isProbing.set(false);
                 }
@@ -210,16 +212,19 @@ public final class JsonSender {
         return PeerRequests.request(to.address(), path, self.headers(envelope, to.incarnation()));
     }
 
+    /** Executes a call. */
+    private interface Exchange {
+        Response execute() throws IOException;
+    }
+
     /** @param message null for a probe */
-    private void execute(Request request, Envelope envelope, @Nullable Message message) {
+    private void execute(Call call, Exchange exchange, Envelope envelope, @Nullable Message message) {
         long startedNanos = network.nanoTime();
-        Call call = client.newCall(request);
         call.timeout()
                 .timeout(
                         (message == null ? timeouts.outboundIdle() : timeouts.of(message)).toNanos(),
                         TimeUnit.NANOSECONDS);
-        try (Response response = call.execute()) {
-            PeerRequests.release(response);
+        try (Response response = exchange.execute()) {
             responded(envelope, message, response, startedNanos);
         } catch (IOException cause) {
             Failure failure = Failure.of(cause, call.isCanceled());

@@ -13,7 +13,6 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** What is known about a peer: its name, whether it is reachable, why it refuses us. Logs changes. */
 public final class PeerHealth {
@@ -72,7 +71,7 @@ public final class PeerHealth {
 
     /** Sets the peer's new address; what was known about the old one is forgotten. */
     synchronized void moved(URI to) {
-        log(Level.INFO, "seeks peer at its new address peer={} url={} before={}", label(), to, url);
+        logInfo("seeks peer at its new address peer={} url={} before={}", label(), to, url);
         url = to;
         reach = Reachability.UNKNOWN;
         logged = Reachability.UNKNOWN;
@@ -83,7 +82,7 @@ public final class PeerHealth {
 
     /** Records that the peer was reached at another address than expected. */
     synchronized void found(URI at) {
-        log(Level.INFO, "{} found peer={} at another address url={} before={}", self, label(), at, url);
+        logInfo("{} found peer={} at another address url={} before={}", self, label(), at, url);
         url = at;
     }
 
@@ -140,9 +139,9 @@ public final class PeerHealth {
             return;
         }
         if (next == Reachability.UNREACHABLE) {
-            log(Level.INFO, "{} cannot reach peer={} url={} reason=\"{}\"", self, label(), url, reason);
+            logInfo("{} cannot reach peer={} url={} reason=\"{}\"", self, label(), url, reason);
         } else if (logged == Reachability.UNREACHABLE) {
-            log(Level.INFO, "{} reaches peer again peer={} url={}", self, label(), url);
+            logInfo("{} reaches peer again peer={} url={}", self, label(), url);
         }
         logged = next;
     }
@@ -167,7 +166,7 @@ public final class PeerHealth {
         requestRefused = refusal;
         if (lastRefusal == null && (requestRefusedNanos == null || now - requestRefusedNanos >= REPEAT_NANOS)) {
             requestRefusedNanos = now;
-            log(Level.WARN, "{} refuses peer={} url={} reason=\"{}\"", self, label(), url, refusal.message());
+            logWarning("{} refuses peer={} url={} reason=\"{}\"", self, label(), url, refusal.message());
         }
     }
 
@@ -182,8 +181,7 @@ public final class PeerHealth {
             warnedNanos.clear();
         }
         warnedNanos.put(refusal.code(), now);
-        log(
-                Level.WARN,
+        logWarning(
                 "{} {} peer={} url={} status={} reason=\"{}\"",
                 self,
                 event,
@@ -208,9 +206,15 @@ public final class PeerHealth {
         return isDisconnect;
     }
 
-    private void log(Level level, String format, Object... values) {
-        if (logger.isEnabledForLevel(level) && mayLog.getAsBoolean()) {
-            logger.atLevel(level).log(format, values);
+    private void logInfo(String format, Object... values) {
+        if (logger.isInfoEnabled() && mayLog.getAsBoolean()) {
+            logger.info(format, values);
+        }
+    }
+
+    private void logWarning(String format, Object... values) {
+        if (logger.isWarnEnabled() && mayLog.getAsBoolean()) {
+            logger.warn(format, values);
         }
     }
 

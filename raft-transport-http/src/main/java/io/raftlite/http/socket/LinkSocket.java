@@ -1,5 +1,6 @@
 package io.raftlite.http.socket;
 
+import io.raftlite.common.HttpUpgrade;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.link.Failure;
 import io.raftlite.http.link.Network;
@@ -10,9 +11,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import okhttp3.Call;
-import okhttp3.Connection;
-import okhttp3.EventListener;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -21,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The socket of an {@link OutboundLink}: an HTTP/1.1 request that is upgraded. Senders write to it on their own threads. */
-public final class LinkSocket extends EventListener implements Network.Outgoing {
+public final class LinkSocket implements Network.Outgoing {
     private static final int READ_BYTES = 16 << 10;
 
     /** The most unacknowledged bytes that a sender writes on its own thread. A quarter of the socket's buffer limits them too. */
@@ -30,42 +28,39 @@ public final class LinkSocket extends EventListener implements Network.Outgoing 
     private static final Logger logger = LoggerFactory.getLogger(LinkSocket.class);
 
     private final Network.Listener listener;
-    private final Call call;
+    private final HttpUpgrade upgrade;
     private final AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
     private volatile Socket socket = new Socket();
     private volatile boolean isHandling;
 
     public LinkSocket(OkHttpClient client, Request.Builder request, Network.Listener listener) {
         this.listener = listener;
-        this.call = client.newBuilder().eventListener(this).build().newCall(PeerRequests.upgrade(request));
-    }
-
-    @Override
-    public void connectionAcquired(Call unused, Connection connection) {
-        socket = connection.socket();
+        this.upgrade = new HttpUpgrade(client, PeerRequests.upgrade(request));
     }
 
     /** Opens the connection, and reads from it until it ends. */
     public void run() {
-        try (Response response = call.execute()) {
-            if (response.socket() == null) {
+        try (upgrade;
+                Response response = upgrade.execute()) {
+            if (upgrade.socket().isEmpty()) {
                 close(Failure.of(PeerRequests.refusal(response)));
             } else {
-                read(response);
+                socket = upgrade.socket().orElseThrow();
+                read();
             }
         } catch (IOException broken) {
-            close(Failure.of(broken, call.isCanceled()));
+            close(Failure.of(broken, upgrade.call().isCanceled()));
         } catch (Throwable bug) {
             // The rest of what was read is lost, and a caller may be waiting for it.
             close(Failure.broken("this node failed to read: " + bug));
-            logger.error("failed to read from url={}", call.request().url(), bug);
+            logger.error("failed to read from url={}", upgrade.call().request().url(), bug);
         } finally {
             listener.ended(Objects.requireNonNullElse(failure.get(), Failure.CLOSED));
         }
     }
 
     /** Reads from the raw socket. The other node sends nothing before this one has, so no frame is left in OkHttp's buffers. */
-    private void read(Response upgraded) throws IOException {
+    private void read() throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
         try {
             InputStream in = socket.getInputStream();
@@ -78,8 +73,6 @@ public final class LinkSocket extends EventListener implements Network.Outgoing 
             close(Failure.CLOSED);
         } catch (MalformedException e) {
             close(Failure.of(e));
-        } finally {
-            PeerRequests.release(upgraded);
         }
     }
 
@@ -105,8 +98,7 @@ public final class LinkSocket extends EventListener implements Network.Outgoing 
     @Override
     public void close(Failure reason) {
         if (failure.compareAndSet(null, reason)) {
-            // Closes the socket below TLS, so it does not wait for a write.
-            call.cancel();
+            upgrade.cancel();
         }
     }
 }

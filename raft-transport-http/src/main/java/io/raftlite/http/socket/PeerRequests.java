@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.URI;
 import okhttp3.Request;
 import okhttp3.Response;
-import org.xnio.IoUtils;
 
 /** Builds the HTTP requests to other nodes, and reads their refusals. */
 public final class PeerRequests {
@@ -36,14 +35,6 @@ public final class PeerRequests {
         return request.header("Connection", "upgrade")
                 .header("Upgrade", InboundConnection.PROTOCOL)
                 .build();
-    }
-
-    /** Gives the connection of an upgraded response back to OkHttp, which closes it. */
-    public static void release(Response response) {
-        okio.Socket upgraded = response.socket();
-        if (upgraded != null) {
-            IoUtils.safeClose(upgraded.getSink(), upgraded.getSource());
-        }
     }
 
     /** Reads why a request was refused. */
