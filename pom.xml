@@ -62,7 +62,7 @@
         <tests.required>true</tests.required>
         <!-- Tests that take long have the tag "long", and run in the profile "full" alone. Those with another of these
              tags need more than Java and Maven, and have a profile of that name in raft-tests. -->
-        <tests.special>browser | spec | disks | namespaces | mixed | wine | deploy | clients | kills</tests.special>
+        <tests.special>browser | spec | disks | namespaces | mixed | wine | deploy | clients | libraries | kills</tests.special>
         <tests.excluded>long | ${tests.special}</tests.excluded>
         <tests.only />
         <!-- How many test classes run at a time: many wait for other processes, or for each other's messages. -->

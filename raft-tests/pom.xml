@@ -328,6 +328,57 @@
             </properties>
         </profile>
         <profile>
+            <!-- Nodes and client beside old versions of their libraries: mvn verify -Plibraries; nothing else here. -->
+            <id>libraries</id>
+            <properties>
+                <tests.excluded />
+                <tests.only>libraries</tests.only>
+                <tests.forks>1</tests.forks>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-dependency-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>libraries</id>
+                                <goals>
+                                    <goal>copy</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                        <configuration>
+                            <outputDirectory>${project.build.directory}/libraries</outputDirectory>
+                            <artifactItems>
+                                <!-- The minimum versions. -->
+                                <artifactItem><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp</artifactId><version>4.12.0</version></artifactItem>
+                                <artifactItem><groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>3.6.0</version></artifactItem>
+                                <artifactItem><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>1.8.21</version></artifactItem>
+                                <artifactItem><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.8.9</version></artifactItem>
+                                <artifactItem><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId><version>2.2.37.Final</version></artifactItem>
+                                <artifactItem><groupId>org.jboss.threads</groupId><artifactId>jboss-threads</artifactId><version>3.1.0.Final</version></artifactItem>
+                                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></artifactItem>
+                                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.2.13</version></artifactItem>
+                                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>1.2.13</version></artifactItem>
+                                <artifactItem><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-model</artifactId><version>1.0.0</version></artifactItem>
+                                <!-- The first OkHttp 5, and what it brings. -->
+                                <artifactItem><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp-jvm</artifactId><version>5.0.0</version></artifactItem>
+                                <artifactItem><groupId>com.squareup.okio</groupId><artifactId>okio-jvm</artifactId><version>3.15.0</version></artifactItem>
+                                <artifactItem><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.2.0</version></artifactItem>
+                                <!-- Too old. -->
+                                <artifactItem><groupId>com.squareup.okhttp3</groupId><artifactId>okhttp</artifactId><version>3.14.9</version></artifactItem>
+                                <artifactItem><groupId>com.squareup.okio</groupId><artifactId>okio</artifactId><version>1.17.2</version></artifactItem>
+                                <artifactItem><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>1.6.21</version></artifactItem>
+                                <artifactItem><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.8.5</version></artifactItem>
+                                <artifactItem><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId><version>2.0.42.Final</version></artifactItem>
+                            </artifactItems>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
             <!-- Lost packets between real addresses, in network namespaces that are made as root: mvn verify -Pnamespaces. -->
             <id>namespaces</id>
             <properties>

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Java programs that a document shows, compiled into a directory, against the classes of this build. */
@@ -41,6 +42,28 @@ final class JavaPrograms {
 
     static String classPath() {
         return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    }
+
+    /** Returns the entries of the class path. */
+    static List<Path> jars() {
+        return Stream.of(classPath().split(File.pathSeparator)).map(Path::of).toList();
+    }
+
+    /** Returns the jars of these artifacts from the class path. */
+    static List<Path> jars(String... artifacts) {
+        List<Path> jars = jars().stream()
+                .filter(jar -> List.of(artifacts).contains(artifact(jar)))
+                .toList();
+        assertThat(jars).as("the jars, which mvn verify builds").hasSameSizeAs(artifacts);
+        return jars;
+    }
+
+    static String artifact(Path jar) {
+        return jar.getFileName().toString().replaceFirst("-\\d.*", "");
+    }
+
+    static String path(List<Path> jars) {
+        return String.join(File.pathSeparator, jars.stream().map(Path::toString).toList());
     }
 
     /** Returns the names of the classes, in the order of the document. */
