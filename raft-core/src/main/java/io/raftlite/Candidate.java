@@ -110,7 +110,7 @@ final class Candidate extends Role {
         if (isVoteDurable && server.recovery().isElectedBy(granted::containsKey)) {
             if (transfer) {
                 // The cluster has not failed, so the time of this election counts too.
-                server.logClock().advance(server.term() - 1, server.now());
+                server.logClock().contacted(server.term() - 1, server.now());
             }
             server.becomeLeader(granted);
         }

@@ -290,7 +290,7 @@ final class Follower extends Role {
         lostLeader = NodeId.NONE;
         contactNanos = server.now();
         restartTimer(contactNanos);
-        server.logClock().advance(server.term(), contactNanos);
+        server.logClock().contacted(server.term(), contactNanos);
         server.eligibility().contacted(contactNanos);
         reads.resendIfOverdue(leader, contactNanos);
         return true;
@@ -327,7 +327,7 @@ final class Follower extends Role {
         for (Entry entry : request.entries()) {
             appendIfAbsent(entry);
         }
-        server.logClock().advance(server.term(), contactNanos);
+        server.logClock().contacted(server.term(), contactNanos);
         long match = request.lastIndex();
         verifiedIndex = Math.max(verifiedIndex, match);
         server.commitTo(Math.min(request.leaderCommit(), match));

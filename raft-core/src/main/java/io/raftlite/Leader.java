@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Leader extends Role {
     private static final long NEVER = Long.MAX_VALUE;
 
+    /** For so many election timeouts, the no-op of a transfer also serves the next attempts. */
+    private static final int TRANSFER_RETRY_TIMEOUTS = 20;
+
     private final Replication replication;
     private final MembershipChanger membership;
     private final LeadershipTransfer transfer;
@@ -36,6 +39,10 @@ final class Leader extends Role {
 
     private final long sinceNanos;
     private long sinceTimeMillis;
+
+    /** The index of the last no-op that {@link #appendTimeIfIdle} has appended; 0 if there is none. */
+    private long transferNoOpIndex;
+
     private long heartbeatDeadlineNanos;
 
     /**
@@ -75,6 +82,7 @@ final class Leader extends Role {
         this.noOpIndex = other.noOpIndex;
         this.sinceNanos = other.sinceNanos;
         this.sinceTimeMillis = other.sinceTimeMillis;
+        this.transferNoOpIndex = other.transferNoOpIndex;
         this.membership = membership();
         this.heartbeatDeadlineNanos = other.heartbeatDeadlineNanos;
         this.latestHeartbeatNanos = other.latestHeartbeatNanos;
@@ -101,7 +109,7 @@ final class Leader extends Role {
 
     @Override
     void hash(StateHash hash, long now) {
-        hash.add(4).add(noOpIndex).add(now - sinceNanos).add(sinceTimeMillis);
+        hash.add(4).add(noOpIndex).add(now - sinceNanos).add(sinceTimeMillis).add(transferNoOpIndex);
         hash.add(heartbeatDeadlineNanos - now).add(overtakenSinceNanos == NEVER ? NEVER : now - overtakenSinceNanos);
         hash.add(Math.max(0, latestHeartbeatNanos - heartbeatDeadlineNanos));
         proposals.hash(hash);
@@ -471,14 +479,18 @@ final class Leader extends Role {
     /**
      * Appends a no-op with the present log time before a transfer. The target may have restarted since the last entry, or run a
      * release without a {@link LogClock}.
+     *
+     * <p>A slow target may need the whole time of a transfer to store the no-op. If each attempt appended one, none would succeed.
      */
     private void appendTimeIfIdle() {
         long idleMillis = logTimeMillis() - server.log().lastTimeMillis();
-        if (idleMillis >= server.config().electionTimeout().toMillis()
+        int timeouts = server.log().lastIndex() == transferNoOpIndex ? TRANSFER_RETRY_TIMEOUTS : 1;
+        if (idleMillis >= timeouts * server.config().electionTimeout().toMillis()
                 && transferTarget().isNone()
                 && server.jump() == null
                 && !server.founding().isInProgress()) {
             server.append(Entry.noOp(server.nextId(), logTimeMillis()));
+            transferNoOpIndex = server.log().lastIndex();
         }
     }
 

@@ -16,6 +16,8 @@ package io.raftlite;
  * <p>Nothing here is durable. After a restart, the measurement begins with the first contact.
  */
 final class LogClock {
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final Server server;
 
     /** The entry from which the time is measured. */
@@ -23,6 +25,9 @@ final class LogClock {
 
     private long sinceNanos;
     private long elapsedNanos;
+
+    /** When messages of the leader began to arrive again, after a gap that does not count yet; else {@link #NEVER}. */
+    private long resumedNanos = NEVER;
 
     LogClock(Server server) {
         this.server = server;
@@ -33,12 +38,30 @@ final class LogClock {
         copy.entry = entry;
         copy.sinceNanos = sinceNanos;
         copy.elapsedNanos = elapsedNanos;
+        copy.resumedNanos = resumedNanos;
         return copy;
     }
 
     void hash(StateHash hash, long now) {
         boolean isMeasuring = isMeasuring();
         hash.add(isMeasuring ? now - sinceNanos : 0).add(isMeasuring ? elapsedNanos : 0);
+        hash.add(isMeasuring && resumedNanos != NEVER ? now - resumedNanos : NEVER);
+    }
+
+    /**
+     * Records a contact with the leader of {@code term}. After a long gap, a message does not prove that its sender still leads: it
+     * may have waited in a socket through an outage. So the gap counts only once messages have arrived for an election timeout.
+     */
+    void contacted(long term, long now) {
+        long timeout = server.electionTimeoutNanos();
+        boolean followsGap = isMeasuring() && now - sinceNanos - elapsedNanos > 2 * timeout;
+        if (!followsGap || server.quiescence().isQuiescent()) {
+            advance(term, now);
+        } else if (resumedNanos == NEVER || now - resumedNanos > 2 * timeout) {
+            resumedNanos = now;
+        } else if (now - resumedNanos >= timeout) {
+            advance(term, now);
+        }
     }
 
     /** Records that the leader of {@code term} has led until now. */
@@ -53,6 +76,7 @@ final class LogClock {
             sinceNanos = now;
         }
         elapsedNanos = now - sinceNanos;
+        resumedNanos = NEVER;
     }
 
     /** Returns the log time at the last contact with a leader. */

@@ -50,6 +50,9 @@ final class ApplyQueue {
     /** The index to which the log jumps from the state that the applier has; 0 if there is no jump. */
     private long jumpIndex;
 
+    /** The index that reads show for the applier's state. The core forgets a jump before its snapshot is installed here. */
+    private long shownIndex;
+
     private long loadingTo;
     private long loads;
     private boolean serving;
@@ -179,6 +182,7 @@ final class ApplyQueue {
         snapshots.applying(bytes);
         givenToApplier = last;
         jumpIndex = 0;
+        shownIndex = 0;
         Entry lastEntry = entries.get(entries.size() - 1);
         boolean isOwnEntry = raft.leadsIn(lastEntry.term());
         onApplier(() -> {
@@ -311,7 +315,8 @@ final class ApplyQueue {
     private void serve(Deque<Requests.Open> ready) {
         long term = raft.status().term();
         long given = givenToApplier;
-        long target = raft.snapshotIndex(given);
+        shownIndex = Math.max(raft.snapshotIndex(given), Math.max(shownIndex, jumpIndex));
+        long target = shownIndex;
         // Another server may have jumped already, and a later read must not show a lower index for the same state.
         UnaryOperator<Applied> atTarget = read ->
                 target > given && read.index() == given ? new Applied(read.result(), target, read.term()) : read;

@@ -23,7 +23,8 @@ public interface DurableStateMachine extends StateMachine {
     interface View {
         /** Executes a query. An exception fails only this query. Implement either this method or the one with the time. */
         default ByteBuffer query(ByteBuffer query) throws Exception {
-            throw new UnsupportedOperationException(getClass().getName() + " implements neither query method");
+            throw new UnsupportedOperationException(getClass().getName()
+                    + " implements neither query method, or a wrapper does not forward the one with the time");
         }
 
         /** Executes a query that needs {@linkplain StateMachine#query(long, ByteBuffer) the log time}. */

@@ -58,7 +58,8 @@ public interface StateMachine {
      * <p>Implement either this method or {@linkplain #query(long, ByteBuffer) the one with the time}.
      */
     default ByteBuffer query(ByteBuffer query) {
-        throw new UnsupportedOperationException(getClass().getName() + " implements neither query method");
+        throw new UnsupportedOperationException(getClass().getName()
+                + " implements neither query method, or a wrapper does not forward the one with the time");
     }
 
     /**
@@ -67,7 +68,8 @@ public interface StateMachine {
      *
      * @param timeMillis the present log time, as this server estimates it; at least that of the last applied command. It is not in
      *     the log, and a command in flight may have an earlier one. So use it to report an age or a remaining time, and let a
-     *     command decide that something has expired
+     *     command decide that something has expired. A later query may get an earlier time. While a member catches up, the
+     *     database that it has received may have commands of a later time
      */
     default ByteBuffer query(long timeMillis, ByteBuffer query) {
         return query(query);
@@ -83,6 +85,8 @@ public interface StateMachine {
      *
      * <p>Must depend only on the state, and not change it. Only the leader calls it, on the thread of {@link #apply}, after each
      * batch of commands, so it must be fast. An exception halts the node.
+     *
+     * <p>A machine that wraps another one must forward this method, or no timer fires.
      */
     default Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
         return Optional.empty();

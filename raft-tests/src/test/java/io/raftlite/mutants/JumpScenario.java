@@ -2,8 +2,11 @@ package io.raftlite.mutants;
 
 import io.raftlite.EntryId;
 import io.raftlite.Message;
+import io.raftlite.replica.Consistency;
+import io.raftlite.sim.Faults;
 import io.raftlite.sim.SimServer;
 import io.raftlite.sim.Simulation;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
@@ -39,5 +42,20 @@ final class JumpScenario {
         cluster.run(Duration.ofMillis(100));
         EntryId last = follower.storage().last();
         return last.term() > oldTerm ? "" : "a jump keeps the term of the last entry: " + last;
+    }
+
+    /** Reads from every server during a jump on slow disks. The simulation checks that no index falls. */
+    static void readThroughout() {
+        Duration fsync = Duration.ofMillis(20);
+        Simulation cluster =
+                Simulation.of(3).calm(Faults.NONE.withFlush(fsync, fsync)).start();
+        cluster.awaitCalm();
+        cluster.awaitLeader().jump(5_000_000);
+        for (int round = 0; round < 100; round++) {
+            for (SimServer server : cluster.servers()) {
+                var unused = server.read(ByteBuffer.allocate(1), Consistency.STALE);
+            }
+            cluster.run(Duration.ofMillis(2));
+        }
     }
 }

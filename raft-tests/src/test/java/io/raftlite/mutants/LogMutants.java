@@ -19,6 +19,12 @@ final class LogMutants {
                         "return Math.max(sinceTimeMillis, ServerLogger.millis(server.now()));",
                         "log time"),
                 scripted(
+                        "reads forget a jump before it is installed",
+                        "replica/ApplyQueue.java",
+                        "Math.max(shownIndex, jumpIndex)",
+                        "0",
+                        "monotonic reads"),
+                scripted(
                         "entries leave their time to the snapshot that replaces them",
                         "RaftLog.java",
                         "lastTimeMillis = snapshot.timeMillis();",

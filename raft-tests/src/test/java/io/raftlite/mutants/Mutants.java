@@ -15,6 +15,7 @@ final class Mutants {
                         MembershipMutants.all(),
                         ReadMutants.all(),
                         QuiescenceMutants.all(),
+                        TimerMutants.all(),
                         DatabaseMutants.all(),
                         EngineMutants.all(),
                         LifecycleMutants.all())

@@ -34,4 +34,34 @@ class ScriptedScenariosTest {
     void a_new_leader_continues_from_the_time_of_its_log() {
         assertThatNoException().isThrownBy(LogTimeScenario::run);
     }
+
+    @Test
+    void a_late_heartbeat_does_not_make_an_outage_count() {
+        assertThatNoException().isThrownBy(new TimerScenario()::heartbeatArrivesAfterAnOutage);
+    }
+
+    @Test
+    void a_follower_counts_the_time_in_which_it_was_cut_off_from_a_live_leader() {
+        assertThatNoException().isThrownBy(new TimerScenario()::followerReturnsToALiveLeader);
+    }
+
+    @Test
+    void a_repeated_transfer_waits_for_no_further_entry() {
+        assertThatNoException().isThrownBy(new TimerScenario()::transferIsRepeatedOnASlowDisk);
+    }
+
+    @Test
+    void a_leader_with_a_stalled_disk_hands_over_its_time() {
+        assertThatNoException().isThrownBy(new TimerScenario()::leaderWithAStalledDiskHandsOver);
+    }
+
+    @Test
+    void a_timer_in_flight_is_not_proposed_again() {
+        assertThatNoException().isThrownBy(new TimerScenario()::commandsAreAppliedWhileTheTimerIsInFlight);
+    }
+
+    @Test
+    void the_index_of_reads_does_not_fall_while_the_snapshot_of_a_jump_is_installed() {
+        assertThatNoException().isThrownBy(JumpScenario::readThroughout);
+    }
 }
