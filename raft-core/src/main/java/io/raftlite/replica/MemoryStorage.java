@@ -1,8 +1,11 @@
 package io.raftlite.replica;
 
+import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
+import io.raftlite.HardState;
 import io.raftlite.Ready;
+import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,18 +24,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * A storage in memory, which is lost when the process ends: for tests, and for in-memory nodes.
  *
- * <p>Results are reported during the call, except that of a snapshot if it has an executor. Votes are lost too, so a server that restarts with it needs a new identity.
+ * <p>Results are reported during the call, except that of a snapshot if it has an executor. Within one process, a server
+ * can restart with {@link #recover}. A server that restarts with a new storage has lost its votes, and needs a new identity.
  * It keeps the latest snapshot and those that are pinned. Single-threaded, except for {@link #open}.
  */
 public final class MemoryStorage implements Storage {
-    /** @param awaited whether it was installed, and the state machine has not opened it yet */
-    private record Stored(SnapshotMeta snapshot, ByteBuffer content, boolean pinned, boolean awaited) {
+    /**
+     * @param awaited whether it was installed, and the state machine has not opened it yet
+     * @param isBase whether a restart can begin with it. One of a peer, or of a jump, must be installed first
+     */
+    private record Stored(SnapshotMeta snapshot, ByteBuffer content, boolean pinned, boolean awaited, boolean isBase) {
         Stored pinned(boolean isPinned) {
-            return new Stored(snapshot, content, isPinned, awaited);
+            return new Stored(snapshot, content, isPinned, awaited, isBase);
         }
 
-        Stored awaited(boolean isAwaited) {
-            return new Stored(snapshot, content, pinned, isAwaited);
+        Stored opened() {
+            return new Stored(snapshot, content, pinned, false, isBase);
+        }
+
+        Stored installed() {
+            return new Stored(snapshot, content, pinned, true, true);
+        }
+
+        boolean isUnusedUpTo(long index) {
+            return !pinned && !awaited && snapshot.index() <= index;
         }
     }
 
@@ -39,6 +55,8 @@ public final class MemoryStorage implements Storage {
     private final List<Entry> entries = new ArrayList<>();
     private final CopyOnWriteArrayList<Stored> snapshots = new CopyOnWriteArrayList<>();
     private long base;
+    private HardState hardState = HardState.INITIAL;
+    private long commitHint;
     private @Nullable Listener listener;
 
     /** Starts with an empty log. Writes snapshots during the call. */
@@ -51,6 +69,36 @@ public final class MemoryStorage implements Storage {
         this.saver = saver;
     }
 
+    /**
+     * Returns the term, the vote, the latest snapshot and the log after it, for a new {@link Replica} with this storage and a new
+     * state machine. The replica that had the storage must not be used any more, and the saver must not be running a task.
+     *
+     * @param initial the configuration with which the server first started, as for {@link RecoveredState#fresh}
+     */
+    public RecoveredState recover(Configuration initial) {
+        SnapshotMeta snapshot = snapshots.stream()
+                .filter(Stored::isBase)
+                .map(Stored::snapshot)
+                .max(Comparator.comparingLong(SnapshotMeta::index))
+                .orElseGet(() -> SnapshotMeta.birth(initial));
+        snapshots.replaceAll(stored -> stored.pinned(false).opened());
+        change(snapshot, Stored::installed);
+        compact(snapshot.index());
+        List<RecoveredState.ConfigurationAt> configurations = new ArrayList<>();
+        List<EntryId> termStarts = new ArrayList<>();
+        for (Entry entry : entries) {
+            if (entry.type() == Entry.Type.CONFIGURATION) {
+                configurations.add(
+                        new RecoveredState.ConfigurationAt(entry.index(), Configuration.decode(entry.payload())));
+            }
+            if (termStarts.isEmpty() || termStarts.get(termStarts.size() - 1).term() != entry.term()) {
+                termStarts.add(entry.id());
+            }
+        }
+        return new RecoveredState(
+                hardState, commitHint, snapshot, configurations, termStarts, base + entries.size(), entries);
+    }
+
     @Override
     public void start(Listener listener) {
         this.listener = listener;
@@ -58,10 +106,13 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public void persist(Ready.Persist persist) {
+        hardState = persist.hardState();
+        commitHint = persist.commitHint();
         persist.install().ifPresent(snapshot -> {
             dropTo(snapshot.index());
             base = snapshot.index();
-            change(snapshot, stored -> stored.awaited(true));
+            change(snapshot, Stored::installed);
+            snapshots.removeIf(other -> other.isUnusedUpTo(snapshot.index()));
         });
         if (persist.truncateFrom() > 0) {
             entries.subList((int) (persist.truncateFrom() - base - 1), entries.size())
@@ -88,26 +139,33 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public void save(SnapshotMeta snapshot, Snapshot content) {
-        saver.execute(() -> write(snapshot, content));
+        boolean isInLog = snapshot.index() <= base + entries.size();
+        // The result is not for a replica that starts meanwhile.
+        Listener requester = listener();
+        saver.execute(() -> write(snapshot, content, isInLog, requester));
     }
 
-    private void write(SnapshotMeta snapshot, Snapshot content) {
+    private void write(SnapshotMeta snapshot, Snapshot content, boolean isInLog, Listener requester) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             content.writeTo(out);
-            put(snapshot, ByteBuffer.wrap(out.toByteArray()));
+            add(snapshot, ByteBuffer.wrap(out.toByteArray()), isInLog);
         } catch (IOException | RuntimeException | Error failure) {
-            listener().saveFailed(snapshot, failure);
+            requester.saveFailed(snapshot, failure);
             return;
         }
-        listener().saved(snapshot, out.size());
+        requester.saved(snapshot, out.size());
     }
 
     /** Adds a snapshot that a peer sent, so that it can be installed. */
     public void put(SnapshotMeta snapshot, ByteBuffer content) {
+        add(snapshot, content, false);
+    }
+
+    private void add(SnapshotMeta snapshot, ByteBuffer content, boolean isBase) {
         // An own snapshot may be finished after a later one has come from the leader; both are kept.
-        snapshots.removeIf(other -> !other.pinned && !other.awaited && other.snapshot.index() <= snapshot.index());
-        snapshots.add(new Stored(snapshot, content, false, false));
+        snapshots.removeIf(other -> other.isUnusedUpTo(snapshot.index()) && (isBase || !other.isBase));
+        snapshots.add(new Stored(snapshot, content, false, false, isBase));
     }
 
     @Override
@@ -134,7 +192,7 @@ public final class MemoryStorage implements Storage {
     public InputStream open(SnapshotMeta snapshot) throws IOException {
         for (Stored stored : snapshots) {
             if (stored.snapshot.equals(snapshot)) {
-                change(snapshot, opened -> opened.awaited(false));
+                change(snapshot, Stored::opened);
                 return new ByteArrayInputStream(StoredResult.copy(stored.content));
             }
         }

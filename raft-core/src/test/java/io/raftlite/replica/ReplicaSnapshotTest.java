@@ -323,7 +323,7 @@ class ReplicaSnapshotTest {
         storage.put(second, ByteBuffer.allocate(2));
 
         assertThat(storage.open(first).readAllBytes()).hasSize(1);
-        storage.put(second, ByteBuffer.allocate(2));
+        storage.persist(new Ready.Persist(2, HardState.INITIAL, 4, Optional.of(second), 0, List.of()));
         assertThatThrownBy(() -> storage.open(first)).isInstanceOf(IOException.class);
     }
 

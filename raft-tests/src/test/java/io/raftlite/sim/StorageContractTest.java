@@ -14,6 +14,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,11 +31,44 @@ class StorageContractTest {
                 .map(check -> dynamicTest(check.name(), check::run));
     }
 
-    /** A fixture for storages that lose everything when their process ends, as {@link MemoryStorage} does. */
-    private record MemoryBench(Configuration initial, Supplier<Storage> storages) implements StorageContract.Bench {
+    @TestFactory
+    Stream<DynamicTest> a_memory_storage_that_is_recovered_keeps_the_contract() {
+        return StorageContract.checks(initial -> {
+                    MemoryStorage storage = new MemoryStorage();
+                    return new MemoryBench(() -> new StorageContract.Opened(storage.recover(initial), storage));
+                })
+                .stream()
+                .map(check -> dynamicTest(check.name(), check::run));
+    }
+
+    @Test
+    void a_memory_storage_restarts_from_its_own_snapshot_until_a_later_one_is_installed() throws IOException {
+        MemoryStorage storage = new MemoryStorage();
+        try (StorageFixture fixture = new StorageFixture(
+                initial -> new MemoryBench(() -> new StorageContract.Opened(storage.recover(initial), storage)))) {
+            fixture.persist(1, "A", 0, fixture.entries(1, 5, 1));
+            fixture.save(fixture.meta(3, 1), "own");
+            storage.compact(3);
+            storage.put(fixture.meta(9, 1), ByteBuffer.allocate(1));
+            fixture.save(fixture.meta(1_000, 1), "the target of a jump");
+
+            fixture.restart();
+
+            assertThat(fixture.content(fixture.state().base())).isEqualTo("own");
+            assertThat(fixture.state().tail()).isEqualTo(fixture.entries(4, 5, 1));
+        }
+    }
+
+    /** A fixture for storages that do their work during the call. */
+    private record MemoryBench(Supplier<StorageContract.Opened> starts) implements StorageContract.Bench {
+        /** Creates a fixture that loses everything when its process ends. */
+        MemoryBench(Configuration initial, Supplier<Storage> storages) {
+            this(() -> new StorageContract.Opened(RecoveredState.fresh(initial), storages.get()));
+        }
+
         @Override
         public StorageContract.Opened open() {
-            return new StorageContract.Opened(RecoveredState.fresh(initial), storages.get());
+            return starts.get();
         }
 
         @Override
