@@ -1,0 +1,43 @@
+package io.raftlite.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The POMs of the manual do not depend on the default plugins of Maven, whose release 3.8 runs no JUnit 5 test. */
+class ManualPomsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"resources", "compiler", "surefire", "jar"})
+    void a_pom_has_the_plugin_of_this_build_or_inherits_that_of_spring_boot(String plugin) throws IOException {
+        Matcher ours = Pattern.compile(
+                        "<artifactId>maven-" + plugin + "-plugin</artifactId>\\s*<version>[^<]+</version>")
+                .matcher(Files.readString(Path.of("../pom.xml")));
+
+        assertThat(ours.find()).isTrue();
+        assertThat(poms())
+                .filteredOn(pom -> !pom.contains("spring-boot-starter-parent"))
+                .isNotEmpty()
+                .allSatisfy(pom -> assertThat(pom).containsIgnoringWhitespaces(ours.group()));
+    }
+
+    private static List<String> poms() throws IOException {
+        List<String> blocks = new ArrayList<>(Readme.read().blocks("xml"));
+        try (Stream<Path> files = Files.list(Path.of("../raft-node/docs"))) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                blocks.addAll(
+                        Readme.read("raft-node/docs/" + page.getFileName()).blocks("xml"));
+            }
+        }
+        return blocks.stream().filter(block -> block.contains("<modelVersion>")).toList();
+    }
+}
