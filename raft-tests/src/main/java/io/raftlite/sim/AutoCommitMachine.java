@@ -1,12 +1,14 @@
 package io.raftlite.sim;
 
 import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Wraps a {@link DurableStateMachine} as the reference model that other instances are compared with. It commits after
@@ -39,8 +41,13 @@ final class AutoCommitMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public ByteBuffer query(ByteBuffer query) {
-        return machine.query(query);
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
+        return machine.query(timeMillis, query);
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return machine.scheduledCommand();
     }
 
     @Override

@@ -48,6 +48,7 @@ final class CheckedMachine implements StateMachine {
 
     @Override
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
+        checker.queried(timeMillis);
         return inner.query(timeMillis, query);
     }
 

@@ -248,6 +248,11 @@ final class ClientDriver {
         return style == Style.SESSION ? reorderedResults : 0;
     }
 
+    /** Returns whether the client may still repeat an idempotency key. */
+    boolean mayRepeatKey() {
+        return style == Style.KEYED && !inFlight.isEmpty() && rate.get() != RequestRate.STOPPED;
+    }
+
     /** Stops the client; the results of requests in flight are ignored. */
     void stop() {
         stopped = true;

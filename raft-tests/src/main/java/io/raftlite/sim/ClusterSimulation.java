@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +33,9 @@ import java.util.function.Supplier;
  * same commands and gives the same results; a captured or restored state is the one that the commands lead to; a
  * command within a session or with a key is applied once; acknowledged commands are not lost; and what clients see is
  * linearizable, with the machine itself as the model.
+ *
+ * <p>{@linkplain StateMachine#scheduledCommand Timers} fire, and the log time skips ahead to their deadlines. A timer must depend only
+ * on the state, also after a restore. Its command must be valid, and must remove its deadline.
  *
  * <p>A {@link DurableStateMachine} gets a temporary directory for each server, and is compared by its digest. Its
  * server also crashes between two of its calls, and loses commits that were not synced. Every machine that is durable
@@ -53,6 +59,7 @@ public final class ClusterSimulation {
      * @param served the number of completed queries
      * @param snapshots the number of snapshots written
      * @param strikes how often each kind of fault was injected
+     * @param timers the number of timers that have fired
      */
     public record Report(
             long seeds,
@@ -61,9 +68,22 @@ public final class ClusterSimulation {
             long replayed,
             long served,
             long snapshots,
-            SortedMap<String, Long> strikes) {
+            SortedMap<String, Long> strikes,
+            long timers) {
 
         private static final Report NONE = new Report(0, 0, 0, 0, 0, 0, new TreeMap<>());
+
+        /** Creates a report without timers. */
+        public Report(
+                long seeds,
+                long events,
+                long acknowledged,
+                long replayed,
+                long served,
+                long snapshots,
+                SortedMap<String, Long> strikes) {
+            this(seeds, events, acknowledged, replayed, served, snapshots, strikes, 0);
+        }
 
         private Report plus(Report other) {
             TreeMap<String, Long> both = new TreeMap<>(strikes);
@@ -75,15 +95,17 @@ public final class ClusterSimulation {
                     replayed + other.replayed,
                     served + other.served,
                     snapshots + other.snapshots,
-                    both);
+                    both,
+                    timers + other.timers);
         }
     }
 
     private final MachineInvariants rules = new MachineInvariants();
     private final Supplier<StateMachine> factory;
-    private Optional<Function<Lots, ByteBuffer>> commands = Optional.empty();
-    private Optional<Function<Lots, ByteBuffer>> queries = Optional.empty();
+    private Optional<Generator> commands = Optional.empty();
+    private Optional<Generator> queries = Optional.empty();
     private Optional<Supplier<? extends StateMachine>> earlier = Optional.empty();
+    private Duration maxIdle = Duration.ZERO;
     private boolean snapshotsMayDiffer;
     private Optional<String> html = Optional.empty();
     private long firstSeed = 1;
@@ -111,13 +133,53 @@ public final class ClusterSimulation {
 
     /** Sets how to create a random command; the machine may refuse some. */
     public ClusterSimulation commands(Function<Lots, ByteBuffer> commands) {
-        this.commands = Optional.of(commands);
+        this.commands = Optional.of(Generator.of(commands));
         return this;
     }
 
     /** Sets how to create a random query; without this, there are none. */
     public ClusterSimulation queries(Function<Lots, ByteBuffer> queries) {
-        this.queries = Optional.of(queries);
+        this.queries = Optional.of(Generator.of(queries));
+        return this;
+    }
+
+    /**
+     * Sets how to create a command that refers to an earlier one, in place of {@link #commands}. The function also gets the last 20
+     * commands that were acknowledged to any client, with their results, oldest first; none at the start of a seed.
+     */
+    public ClusterSimulation commandsFromResults(BiFunction<Lots, List<CommandResult>, ByteBuffer> commands) {
+        this.commands = Optional.of(new Generator(commands, true));
+        return this;
+    }
+
+    /** Sets how to create a query from the list that {@link #commandsFromResults} gets, in place of {@link #queries}. */
+    public ClusterSimulation queriesFromResults(BiFunction<Lots, List<CommandResult>, ByteBuffer> queries) {
+        this.queries = Optional.of(new Generator(queries, true));
+        return this;
+    }
+
+    /**
+     * Lets up to this much log time pass between some commands, for a machine with deadlines that it has no timer for. The deadlines
+     * of timers are reached without this, and end an idle period.
+     *
+     * @param maxIdle from 0, the default, to 3650 days
+     */
+    public ClusterSimulation maxIdle(Duration maxIdle) {
+        this.maxIdle = TimerChecker.requireIdle(maxIdle);
+        return this;
+    }
+
+    /**
+     * Sets what must hold at every log time at which no timer is due, such as "no job is hidden after its timeout". The state
+     * after a command is checked with the time of that command, and with the last millisecond before its timer; without a timer,
+     * with a time ten years later. So a timer that is missing or too late breaks the invariant, and a slow leader does not.
+     *
+     * @param type the class of the state machine
+     * @param holds gets the machine, and the log time in milliseconds
+     */
+    public <M extends StateMachine> ClusterSimulation timedInvariant(
+            String name, Class<M> type, BiPredicate<? super M, Long> holds) {
+        rules.addTimed(name, type, holds);
         return this;
     }
 
@@ -175,7 +237,7 @@ public final class ClusterSimulation {
      * @throws UncheckedIOException if the page cannot be written
      */
     public Report run() {
-        Function<Lots, ByteBuffer> draw =
+        Generator draw =
                 commands.orElseThrow(() -> new IllegalArgumentException("commands(…) must say how to draw a command"));
         Report all = Report.NONE;
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
@@ -204,7 +266,7 @@ public final class ClusterSimulation {
         });
     }
 
-    private Report run(long seed, Function<Lots, ByteBuffer> draw, Recording recording) {
+    private Report run(long seed, Generator draw, Recording recording) {
         Lots random = new Lots(seed, "cluster");
         boolean leases = random.happens(0.3);
         Simulation world = world(seed, random, leases, recording);
@@ -214,15 +276,18 @@ public final class ClusterSimulation {
         }
     }
 
-    private Report run(Simulation world, Lots random, boolean leases, RunPlan plan, Function<Lots, ByteBuffer> draw) {
+    private Report run(Simulation world, Lots random, boolean leases, RunPlan plan, Generator draw) {
         MachineWorkload clients = new MachineWorkload(world, random, draw, queries);
         Nemesis nemesis = new Nemesis(world, plan, leases);
-        world.run(plan.storm());
+        TimerChecker timers = world.committedLog().checkTimers();
+        IdlePeriods idle = new IdlePeriods(world, clients, timers, maxIdle, new Lots(plan.seed(), "log time"));
+        idle.run(plan.storm());
         nemesis.end();
         long before = clients.acknowledged();
         world.awaitUntil("a command is acknowledged after the faults", () -> clients.acknowledged() > before);
         clients.end();
         world.run(Duration.ofSeconds(1));
+        idle.fireRemainingTimers();
         world.awaitCalm();
         clients.verify(world.machines().resources().standalone(factory.get()), world.committedLog());
         return new Report(
@@ -232,7 +297,8 @@ public final class ClusterSimulation {
                 clients.replayed(),
                 clients.served(),
                 world.snapshots(),
-                plan.faultCounts());
+                plan.faultCounts(),
+                timers.fired());
     }
 
     /**

@@ -36,6 +36,7 @@ final class CommittedLog {
     private final StateMachine machine;
     private final boolean snapshotsMayDiffer;
     private final int firstState;
+    private Optional<TimerChecker> timers = Optional.empty();
 
     /** @param snapshotsMayDiffer whether equal states may have snapshots with different bytes */
     CommittedLog(Configuration bootstrap, StateMachine machine, boolean snapshotsMayDiffer) {
@@ -43,6 +44,17 @@ final class CommittedLog {
         this.machine = machine;
         this.snapshotsMayDiffer = snapshotsMayDiffer;
         this.firstState = state(machine);
+    }
+
+    /** Begins to check the timers of the reference machine; call it before the first command. */
+    TimerChecker checkTimers() {
+        timers = Optional.of(new TimerChecker(machine));
+        return timers.get();
+    }
+
+    /** Checks that a machine has the timer that the commands up to an index lead to, if timers are checked. */
+    void requireTimerAt(long index, StateMachine other) {
+        timers.ifPresent(checker -> checker.requireTimerAt(index, other));
     }
 
     /** Returns whether a machine has the state that the commands up to an index lead to, as far as that can be compared. */
@@ -76,6 +88,9 @@ final class CommittedLog {
                 command.map(bytes -> copy(machine.apply(entry.index(), entry.timeMillis(), bytes.duplicate())));
         int state = command.isPresent() ? state(machine) : stateAt(entry.index() - 1);
         committed.put(entry.index(), new Committed(entry, observedTerm, command, result, state));
+        if (command.isPresent() && timers.isPresent()) {
+            timers.get().applied(entry.index(), entry.timeMillis(), command.get());
+        }
         if (announcesJump(entry)) {
             EntryId target = new EntryId(entry.payload().getLong(2 * Long.BYTES), entry.term());
             Entry end = Entry.of(target, entry.timeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0));

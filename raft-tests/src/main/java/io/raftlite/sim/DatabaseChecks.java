@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.DatabaseHarness.Commit;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -26,11 +28,13 @@ final class DatabaseChecks {
     private final ResourceTracker resources;
     private final List<MachineHarness.Step> steps;
     private final List<byte[]> queries;
+    private final long queryMillis;
     private final Lots random;
 
     /** The state of the model after each number of commands. */
     private final List<State> states = new ArrayList<>();
 
+    private final List<Optional<ScheduledCommand<ByteBuffer>>> timers = new ArrayList<>();
     private final List<ByteBuffer> results = new ArrayList<>();
 
     DatabaseChecks(
@@ -38,11 +42,13 @@ final class DatabaseChecks {
             ResourceTracker resources,
             List<MachineHarness.Step> steps,
             List<byte[]> queries,
+            long queryMillis,
             Lots random) {
         this.factory = factory;
         this.resources = resources;
         this.steps = steps;
         this.queries = queries;
+        this.queryMillis = queryMillis;
         this.random = random;
     }
 
@@ -74,15 +80,18 @@ final class DatabaseChecks {
 
     private void digestsDistinguishStates() {
         AutoCommitMachine model = (AutoCommitMachine) resources.standalone(factory.get());
-        states.add(DatabaseHarness.state(model.database(), queries));
+        states.add(DatabaseHarness.state(model.database(), queries, queryMillis));
+        MachineHarness harness = new MachineHarness(model, false);
+        timers.add(harness.timer());
         for (MachineHarness.Step step : steps) {
-            results.add(ByteBuffer.wrap(new MachineHarness(model, false).apply(step)));
-            State state = DatabaseHarness.state(model.database(), queries);
+            results.add(ByteBuffer.wrap(harness.apply(step)));
+            State state = DatabaseHarness.state(model.database(), queries, queryMillis);
             SafetyChecker.require(
                     states.stream().allMatch(other -> !other.digest().equals(state.digest()) || other.equals(state)),
                     () -> "digests differ for different states: a query gets a new result after " + step
                             + ", but the digest is that of an earlier state");
             states.add(state);
+            timers.add(harness.timer());
         }
     }
 
@@ -95,13 +104,14 @@ final class DatabaseChecks {
             if (!database.isInBatch()) {
                 Commit commit = database.lastCommit();
                 requireRecords(database, commit, "records returns what was committed, without the obsolete ones");
-                State state = DatabaseHarness.state(database.machine(), queries);
+                State state = DatabaseHarness.state(database.machine(), queries, queryMillis);
                 State expected = states.get(commit.commands());
                 SafetyChecker.require(
                         state.results().equals(expected.results()),
                         "a commit has all commands of its batch: a query gets another result than with a commit after"
                                 + " each command (the buffer of a command is valid only during apply)");
                 requireState(state, commit, "digests are equal for equal states, whatever the batches and records");
+                requireTimer(database, commit, "a timer does not depend on the batches");
             }
         } while (!database.isDone());
     }
@@ -118,11 +128,11 @@ final class DatabaseChecks {
         resources.add(view::close);
         database.apply();
         if (random.happens(0.5)) {
-            requireState(DatabaseHarness.state(view, queries), commit, rule);
+            requireState(DatabaseHarness.state(view, queries, queryMillis), commit, rule);
         }
         database.runTo(steps.size());
         requireState(database, database.lastCommit(), "a view has the last commit, while an older view is open");
-        requireState(DatabaseHarness.state(view, queries), commit, rule);
+        requireState(DatabaseHarness.state(view, queries, queryMillis), commit, rule);
     }
 
     private void anotherDirectoryHasNothingOfTheOld() {
@@ -265,7 +275,15 @@ final class DatabaseChecks {
     }
 
     private void requireState(DatabaseHarness database, Commit commit, String rule) {
-        requireState(DatabaseHarness.state(database.machine(), queries), commit, rule);
+        requireState(DatabaseHarness.state(database.machine(), queries, queryMillis), commit, rule);
+        requireTimer(database, commit, rule);
+    }
+
+    private void requireTimer(DatabaseHarness database, Commit commit, String rule) {
+        new MachineHarness(database.machine(), false)
+                .requireTimer(
+                        timers.get(commit.commands()),
+                        rule + ": this database and one that has only applied the commands differ in ");
     }
 
     private void requireState(State state, Commit commit, String rule) {

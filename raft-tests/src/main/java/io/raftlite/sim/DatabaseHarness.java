@@ -150,6 +150,8 @@ final class DatabaseHarness {
         obsolete.forEach(records::remove);
         records.put(key, ByteBuffer.wrap(record));
         commits.add(new Commit(applied, records));
+        // A leader asks now, which may leave a read transaction open for the next call.
+        var unused = new MachineHarness(machine, false).timer();
     }
 
     void sync() {
@@ -165,21 +167,21 @@ final class DatabaseHarness {
     }
 
     /** Returns the digest and the query results of a new view. */
-    static State state(DurableStateMachine machine, List<byte[]> queries) {
+    static State state(DurableStateMachine machine, List<byte[]> queries, long timeMillis) {
         DurableStateMachine.View view = MachineCalls.call("view", machine::view);
         try {
-            return state(view, queries);
+            return state(view, queries, timeMillis);
         } finally {
             MachineCalls.run("close of a view", view::close);
         }
     }
 
-    static State state(DurableStateMachine.View view, List<byte[]> queries) {
+    static State state(DurableStateMachine.View view, List<byte[]> queries, long timeMillis) {
         List<ByteBuffer> results = new ArrayList<>();
         for (byte[] query : queries) {
             try {
-                results.add(ByteBuffer.wrap(
-                        MachineHarness.bytes(view.query(ByteBuffer.wrap(query).asReadOnlyBuffer()))));
+                results.add(ByteBuffer.wrap(MachineHarness.bytes(
+                        view.query(timeMillis, ByteBuffer.wrap(query).asReadOnlyBuffer()))));
             } catch (Exception allowed) {
                 results.add(StandardCharsets.UTF_8.encode(allowed.getClass().getName()));
             }

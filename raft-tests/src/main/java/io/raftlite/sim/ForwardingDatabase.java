@@ -1,12 +1,14 @@
 package io.raftlite.sim;
 
 import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** A {@link DurableStateMachine} that forwards its calls to another one; subclasses intercept some. */
@@ -20,6 +22,11 @@ abstract class ForwardingDatabase implements DurableStateMachine {
     @Override
     public void open(Path directory) throws Exception {
         machine.open(directory);
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+        return machine.scheduledCommand();
     }
 
     @Override

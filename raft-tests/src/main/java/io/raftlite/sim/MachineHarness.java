@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -10,20 +11,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Drives a state machine under test with byte arrays, and turns each breach of its contract into a readable violation.
  */
 final class MachineHarness {
-    /** A command and its index. */
+    /** A command, its index and its log time. */
     static final class Step {
         private final long index;
+        private final long timeMillis;
         private final byte[] command;
         private final MachineHarness machine;
 
         /** @param machine formats the command for error messages */
-        Step(long index, byte[] command, MachineHarness machine) {
+        Step(long index, long timeMillis, byte[] command, MachineHarness machine) {
             this.index = index;
+            this.timeMillis = timeMillis;
             this.command = command;
             this.machine = machine;
         }
@@ -34,12 +38,9 @@ final class MachineHarness {
 
         @Override
         public String toString() {
-            return "index " + index + ": " + machine.describe(command);
+            return "index " + index + ": " + machine.describe(command) + " at " + timeMillis + " ms";
         }
     }
-
-    /** Log time advances by this much per index, so that a machine's TTLs expire during a check. */
-    private static final long MILLIS_PER_ENTRY = 100;
 
     private static final byte GARBAGE = 0x5A;
     private static final int MAX_SHOWN = 60;
@@ -73,8 +74,7 @@ final class MachineHarness {
         ByteBuffer result;
         try {
             result = Objects.requireNonNull(
-                    machine.apply(step.index, step.index * MILLIS_PER_ENTRY, readOnly(command)),
-                    "no answer, not even an empty one");
+                    machine.apply(step.index, step.timeMillis, readOnly(command)), "no answer, not even an empty one");
         } catch (SimulationException broken) {
             throw broken;
         } catch (RuntimeException failure) {
@@ -95,12 +95,32 @@ final class MachineHarness {
     }
 
     /** Returns the result of a query, or the class name of its exception, because queries may throw. */
-    byte[] query(byte[] query) {
+    byte[] query(long timeMillis, byte[] query) {
         try {
-            return bytes(machine.query(readOnly(query.clone())));
+            return bytes(machine.query(timeMillis, readOnly(query.clone())));
         } catch (RuntimeException failure) {
             return failure.getClass().getName().getBytes(StandardCharsets.UTF_8);
         }
+    }
+
+    /** Returns a copy of the machine's timer. */
+    Optional<ScheduledCommand<ByteBuffer>> timer() {
+        try {
+            return Objects.requireNonNull(machine.scheduledCommand(), "the result is null")
+                    .map(timer ->
+                            new ScheduledCommand<>(timer.deadlineMillis(), ByteBuffer.wrap(bytes(timer.command()))));
+        } catch (RuntimeException failure) {
+            throw new SimulationException(
+                    "scheduledCommand throws nothing, for the leader would halt: it throws " + failure, failure);
+        }
+    }
+
+    /** @param rule ends with "differ in" */
+    void requireTimer(Optional<ScheduledCommand<ByteBuffer>> expected, String rule) {
+        Optional<ScheduledCommand<ByteBuffer>> timer = timer();
+        SafetyChecker.require(
+                timer.equals(expected),
+                () -> rule + "their timers, which are " + describe(timer) + " and " + describe(expected));
     }
 
     Snapshot capture() {
@@ -159,6 +179,11 @@ final class MachineHarness {
     /** Returns a command as readable text. */
     String describe(byte[] command) {
         return MachineInvariants.format(machine, ByteBuffer.wrap(command));
+    }
+
+    String describe(Optional<ScheduledCommand<ByteBuffer>> timer) {
+        return timer.map(next -> describe(bytes(next.command())) + " at " + next.deadlineMillis() + " ms")
+                .orElse("none");
     }
 
     /** Returns bytes as quoted text if they are printable UTF-8, and otherwise in hexadecimal digits. */

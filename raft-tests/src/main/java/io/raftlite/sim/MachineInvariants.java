@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -10,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -20,11 +22,18 @@ import java.util.function.Supplier;
 final class MachineInvariants {
     private record Invariant(String name, Predicate<StateMachine> holds) {}
 
+    private record TimedInvariant(String name, BiPredicate<StateMachine, Long> holds) {}
+
     private final List<Invariant> invariants = new ArrayList<>();
+    private final List<TimedInvariant> timed = new ArrayList<>();
     private Optional<Function<ByteBuffer, String>> describer = Optional.empty();
 
     <M extends StateMachine> void add(String name, Class<M> type, Predicate<? super M> holds) {
         invariants.add(new Invariant(name, machine -> holds.test(type.cast(machine))));
+    }
+
+    <M extends StateMachine> void addTimed(String name, Class<M> type, BiPredicate<? super M, Long> holds) {
+        timed.add(new TimedInvariant(name, (machine, nowMillis) -> holds.test(type.cast(machine), nowMillis)));
     }
 
     void describe(Function<ByteBuffer, String> command) {
@@ -41,25 +50,38 @@ final class MachineInvariants {
         };
     }
 
+    /** Returns whether a machine is from the factory of {@link #of}, and so not an earlier version. */
+    static boolean isUnderTest(StateMachine machine) {
+        return unwrap(machine) instanceof Checked;
+    }
+
+    /** Returns the name of a timed invariant that does not hold for a machine at a log time. */
+    static Optional<String> brokenAt(StateMachine machine, long nowMillis) {
+        Checked checked = (Checked) unwrap(machine);
+        return checked.invariants.timed.stream()
+                .filter(invariant -> !invariant.holds.test(checked.machine, nowMillis))
+                .map(TimedInvariant::name)
+                .findFirst();
+    }
+
+    private static StateMachine unwrap(StateMachine machine) {
+        StateMachine inner = machine instanceof AutoCommitMachine model ? model.database() : machine;
+        return inner instanceof CheckedDatabase database ? database.checked : inner;
+    }
+
     /** Returns a command as readable text: in the user's format, as a typed value, or as raw bytes. */
     static String format(StateMachine machine, ByteBuffer command) {
         byte[] bytes = new byte[command.remaining()];
         command.get(command.position(), bytes);
         ByteBuffer copy = ByteBuffer.wrap(bytes);
         try {
-            if (machine instanceof AutoCommitMachine model) {
-                return format(model.database(), copy);
-            }
-            if (machine instanceof CheckedDatabase database) {
-                return format(database.checked, copy);
-            }
-            if (machine instanceof Checked checked) {
+            if (unwrap(machine) instanceof Checked checked) {
                 return checked.invariants
                         .describer
                         .map(describer -> describer.apply(copy))
                         .orElseGet(() -> format(checked.machine, copy));
             }
-            if (machine instanceof TypedMachine<?, ?, ?> typed) {
+            if (unwrap(machine) instanceof TypedMachine<?, ?, ?> typed) {
                 return String.valueOf(typed.commands().decode(copy));
             }
         } catch (RuntimeException unreadable) {
@@ -96,8 +118,13 @@ final class MachineInvariants {
         }
 
         @Override
-        public ByteBuffer query(ByteBuffer query) {
-            return machine.query(query);
+        public ByteBuffer query(long timeMillis, ByteBuffer query) {
+            return machine.query(timeMillis, query);
+        }
+
+        @Override
+        public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+            return machine.scheduledCommand();
         }
 
         @Override

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,23 +23,25 @@ final class MachineWorkload {
     private static final List<Consistency> CONSISTENCIES =
             List.of(Consistency.LINEARIZABLE, Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.STALE);
 
-    private final Function<Lots, ByteBuffer> commands;
-    private final Optional<Function<Lots, ByteBuffer>> queries;
+    /** A query in flight, with the highest known index and the number of executed queries when it began. */
+    private record Read(ByteBuffer query, long known, int earlierQueries) {}
+
+    private final Generator commands;
+    private final Optional<Generator> queries;
     private final List<ClientDriver> drivers = new ArrayList<>();
     private final QueryResultChecker seen = new QueryResultChecker();
+    private final List<CommandResult> results = new ArrayList<>();
+    private final List<Long> queryTimes;
     private long highestKnown;
     private long acknowledged;
     private long replayed;
     private long served;
     private RequestRate rate = RequestRate.BUSY;
 
-    MachineWorkload(
-            Simulation world,
-            Lots random,
-            Function<Lots, ByteBuffer> commands,
-            Optional<Function<Lots, ByteBuffer>> queries) {
+    MachineWorkload(Simulation world, Lots random, Generator commands, Optional<Generator> queries) {
         this.commands = commands;
         this.queries = queries;
+        this.queryTimes = world.checker().queryTimes();
         long size = random.between(1, 6);
         for (int number = 0; number < size; number++) {
             drivers.add(driver(world, new Lots(random.next(), "client"), number));
@@ -57,20 +58,23 @@ final class MachineWorkload {
     private void act(ClientDriver driver, Lots random) {
         long known = highestKnown;
         if (queries.isPresent() && random.happens(0.4)) {
-            ByteBuffer query = queries.get().apply(random);
+            ByteBuffer query = queries.get().next(random, results);
             Consistency consistency = random.oneOf(CONSISTENCIES);
             long floor = consistency == Consistency.STALE ? 0 : known;
-            driver.read(query, consistency, 0, (applied, outcome) -> read(query, floor, applied, outcome));
+            Read read = new Read(query, floor, queryTimes.size());
+            driver.read(query, consistency, 0, (applied, outcome) -> read(read, applied, outcome));
         } else {
-            driver.write(commands.apply(random), (applied, outcome) -> written(known, applied, outcome));
+            ByteBuffer command = commands.next(random, results);
+            driver.write(command, (applied, outcome) -> written(command, known, applied, outcome));
         }
     }
 
-    private void written(long known, @Nullable Applied applied, Outcome outcome) {
+    private void written(ByteBuffer command, long known, @Nullable Applied applied, Outcome outcome) {
         if (applied == null || outcome != Outcome.OK) {
             return;
         }
         acknowledged++;
+        results.add(new CommandResult(command, applied.result()));
         replayed += applied.replayed() ? 1 : 0;
         SafetyChecker.require(
                 applied.index() > known,
@@ -78,16 +82,16 @@ final class MachineWorkload {
         highestKnown = Math.max(highestKnown, applied.index());
     }
 
-    private void read(ByteBuffer query, long known, @Nullable Applied applied, Outcome outcome) {
+    private void read(Read read, @Nullable Applied applied, Outcome outcome) {
         if (applied == null || outcome != Outcome.OK) {
             return;
         }
         served++;
         SafetyChecker.require(
-                applied.index() >= known,
-                "a query saw index " + applied.index() + ", though " + known + " was known before it began");
+                applied.index() >= read.known,
+                "a query saw index " + applied.index() + ", though " + read.known + " was known before it began");
         highestKnown = Math.max(highestKnown, applied.index());
-        seen.add(query, applied);
+        seen.add(read.query, applied, queryTimes.subList(read.earlierQueries, queryTimes.size()));
     }
 
     /** Lets every client complete its request, and start no new one. */
@@ -102,6 +106,10 @@ final class MachineWorkload {
     void verify(StateMachine machine, CommittedLog committedLog) {
         drivers.forEach(ClientDriver::stop);
         seen.verify(machine, committedLog);
+    }
+
+    boolean mayRepeatKey() {
+        return drivers.stream().anyMatch(ClientDriver::mayRepeatKey);
     }
 
     long acknowledged() {

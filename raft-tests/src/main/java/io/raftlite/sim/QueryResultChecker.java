@@ -15,12 +15,19 @@ import java.util.TreeMap;
  * the committed commands up to that index give.
  */
 final class QueryResultChecker {
-    private record Seen(ByteBuffer query, ByteBuffer result) {}
+    private record Seen(ByteBuffer query, ByteBuffer result, List<Long> times) {}
 
     private final Map<Long, List<Seen>> seen = new TreeMap<>();
 
+    /** Adds a query whose result does not depend on the log time. */
     void add(ByteBuffer query, Applied result) {
-        seen.computeIfAbsent(result.index(), index -> new ArrayList<>()).add(new Seen(query, result.result()));
+        add(query, result, List.of(0L));
+    }
+
+    /** @param times the log times that machines got for queries while this one was in flight; its own is among them */
+    void add(ByteBuffer query, Applied result, List<Long> times) {
+        seen.computeIfAbsent(result.index(), index -> new ArrayList<>())
+                .add(new Seen(query, result.result(), List.copyOf(times)));
     }
 
     /** Repeats the queries on a new machine, to which the committed commands are applied one by one. */
@@ -32,7 +39,7 @@ final class QueryResultChecker {
                 apply(machine, committedLog.entry(index), committedLog.command(index));
             }
             for (Seen one : seen.getOrDefault(index, List.of())) {
-                ByteBuffer result = machine.query(one.query.asReadOnlyBuffer());
+                ByteBuffer result = repeat(machine, one);
                 SafetyChecker.require(
                         result.equals(one.result),
                         "a query at index " + index + " was answered otherwise than the commands up to there say: "
@@ -40,6 +47,18 @@ final class QueryResultChecker {
                                 + MachineHarness.text(bytes(result), bytes(one.result)));
             }
         }
+    }
+
+    /** Returns the result that the client has seen if one of the times gives it, and else the result for the last time. */
+    private static ByteBuffer repeat(StateMachine machine, Seen one) {
+        ByteBuffer result = ByteBuffer.allocate(0);
+        for (long timeMillis : one.times) {
+            result = ByteBuffer.wrap(new MachineHarness(machine, false).query(timeMillis, bytes(one.query)));
+            if (result.equals(one.result)) {
+                break;
+            }
+        }
+        return result;
     }
 
     private static void apply(StateMachine machine, Entry entry, Optional<ByteBuffer> command) {

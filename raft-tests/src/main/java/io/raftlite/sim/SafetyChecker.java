@@ -13,6 +13,7 @@ import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class SafetyChecker implements Observer {
     private final Map<EntryId, KnownEntry> knownEntries = new HashMap<>();
     private final Map<NodeId, Long> served = new HashMap<>();
     private final Map<NodeId, Long> lastWriteNanos = new HashMap<>();
+    private final List<Long> queryTimes = new ArrayList<>();
     private boolean isRetired;
 
     SafetyChecker(Map<NodeId, SimServer> servers, CommittedLog committedLog, Function<NodeId, SimClock> clocks) {
@@ -100,6 +102,7 @@ final class SafetyChecker implements Observer {
                 committedLog.isStateAt(appliedIndex, machine),
                 () -> server.id() + " has another state at index " + appliedIndex
                         + " than the committed commands lead to");
+        committedLog.requireTimerAt(appliedIndex, machine);
     }
 
     /** Checks election safety, and that no message promises anything that is not durable. */
@@ -359,6 +362,15 @@ final class SafetyChecker implements Observer {
         require(
                 before == null || index >= before,
                 () -> server.id() + " showed the state at index " + before + ", and then that at index " + index);
+    }
+
+    void queried(long timeMillis) {
+        queryTimes.add(timeMillis);
+    }
+
+    /** Returns the log time of each query that a machine has executed so far; the list grows. */
+    List<Long> queryTimes() {
+        return queryTimes;
     }
 
     @Override

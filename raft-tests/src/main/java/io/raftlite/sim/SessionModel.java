@@ -60,8 +60,12 @@ final class SessionModel {
         ByteBuffer payload = entry.payload();
         byte[] key = new byte[Short.toUnsignedInt(payload.getShort())];
         payload.get(key);
-        Long before = keys.putIfAbsent(new String(key, StandardCharsets.UTF_8), entry.timeMillis());
+        String name = new String(key, StandardCharsets.UTF_8);
+        Long before = keys.get(name);
         boolean isNew = before == null || entry.timeMillis() - before > IDLE_MILLIS;
+        if (isNew) {
+            keys.put(name, entry.timeMillis());
+        }
         return isNew ? Optional.of(payload.slice()) : Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.MachineHarness.bytes;
 
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.MachineHarness.Step;
@@ -14,7 +15,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +34,10 @@ final class StateMachineChecks {
                     + " one)";
 
     private final Supplier<? extends StateMachine> factory;
+    private final Generator commands;
+    private final Optional<Generator> queries;
+    private final Duration maxIdle;
+    private final long count;
     private final boolean snapshotsMayDiffer;
     private final long seed;
     private final Lots random;
@@ -43,6 +47,13 @@ final class StateMachineChecks {
     private final ResourceTracker resources = new ResourceTracker(new TempDirectories());
     private int cut;
     private boolean isDurable;
+    private byte[] emptyState = new byte[0];
+
+    /** The log time of all queries: the end of the log, so that no command is later. */
+    private long queryMillis;
+
+    /** The timer of the first machine after each command. */
+    private final List<Optional<ScheduledCommand<ByteBuffer>>> timers = new ArrayList<>();
 
     /** The results and the final state of the first machine, before any other rule was checked. */
     private Observed observed = new Observed(List.of(), ByteBuffer.allocate(0));
@@ -53,27 +64,40 @@ final class StateMachineChecks {
 
     StateMachineChecks(
             Supplier<? extends StateMachine> factory,
-            Function<Lots, ByteBuffer> commands,
-            Optional<Function<Lots, ByteBuffer>> queries,
+            Generator commands,
+            Optional<Generator> queries,
+            Duration maxIdle,
             boolean snapshotsMayDiffer,
             long seed) {
         this.factory = factory;
         this.snapshotsMayDiffer = snapshotsMayDiffer;
         this.seed = seed;
         this.random = new Lots(seed, "state machine");
-        long count = random.happens(0.5) ? random.between(1, FEW) : random.between(1, MANY);
-        for (long i = 0; i < count; i++) {
-            drawn.add(bytes(commands.apply(random)));
+        this.commands = commands;
+        this.queries = queries;
+        this.maxIdle = maxIdle;
+        this.count = random.happens(0.5) ? random.between(1, FEW) : random.between(1, MANY);
+        // Users compare the hash with a constant, so the order of the random numbers must stay for generators without
+        // results.
+        while (drawn.size() < count && !commands.readsResults()) {
+            drawn.add(bytes(commands.next(random, List.of())));
         }
-        for (int i = 0; i < PROBES && queries.isPresent(); i++) {
-            queryBytes.add(bytes(queries.get().apply(random)));
+        if (queries.filter(Generator::readsResults).isEmpty()) {
+            drawQueries(List.of());
+        }
+    }
+
+    private void drawQueries(List<CommandResult> results) {
+        while (queryBytes.size() < PROBES && queries.isPresent()) {
+            queryBytes.add(bytes(queries.get().next(random, results)));
         }
     }
 
     /** Checks every rule, and returns how many commands were applied to each machine. */
     int run() {
         try {
-            check(List.of(this::selectValidCommands, this::newMachinesAreEmpty, this::applyIsDeterministic));
+            check(List.of(
+                    this::newMachinesAreEqual, this::buildLog, this::newMachinesAreEmpty, this::applyIsDeterministic));
             checkOtherRules();
             return steps.size();
         } catch (SimulationException broken) {
@@ -87,10 +111,10 @@ final class StateMachineChecks {
      */
     private void checkOtherRules() {
         try {
-            check(List.of(this::applyKeepsNoBuffer, this::validateIsPure, this::queryIsPure));
+            check(List.of(this::timerIsPure, this::applyKeepsNoBuffer, this::validateIsPure, this::queryIsPure));
             check(
                     isDurable
-                            ? new DatabaseChecks(factory, resources, steps, queryBytes, random).rules()
+                            ? new DatabaseChecks(factory, resources, steps, queryBytes, queryMillis, random).rules()
                             : List.of(this::snapshotIsAPointInTime, this::restoreReplacesAll));
         } catch (SimulationException broken) {
             check(List.of(this::applyAgain));
@@ -123,6 +147,10 @@ final class StateMachineChecks {
         for (byte[] result : observed.results) {
             hash = Lots.with(hash, Arrays.hashCode(result));
         }
+        for (ScheduledCommand<ByteBuffer> timer :
+                timers.stream().flatMap(Optional::stream).toList()) {
+            hash = Lots.with(Lots.with(hash, timer.deadlineMillis()), Arrays.hashCode(bytes(timer.command())));
+        }
         return Lots.with(hash, Arrays.hashCode(bytes(observed.state)));
     }
 
@@ -154,17 +182,23 @@ final class StateMachineChecks {
         return new MachineHarness(resources.standalone(factory.get()), false);
     }
 
-    /** Keeps only the valid commands, and chooses how many of them precede the snapshots of this seed. */
-    private void selectValidCommands() {
-        MachineHarness machine = plain();
-        isDurable = machine.isDurable();
-        long index = 0;
-        for (byte[] command : drawn) {
-            index += random.between(1, 3);
-            if (machine.accepts(command)) {
-                steps.add(new Step(index, command, machine));
+    /** Builds a log of the valid commands and the timers, and chooses how many of them precede the snapshots of this seed. */
+    private void buildLog() {
+        MachineHarness validator = plain();
+        CommandSequence log =
+                new CommandSequence(resources.standalone(factory.get()), maxIdle, new Lots(seed, "log time"), steps);
+        for (int i = 0; i < count; i++) {
+            if (commands.readsResults()) {
+                drawn.add(bytes(commands.next(random, log.results())));
+            }
+            log.skip(random.between(1, 3));
+            if (validator.accepts(drawn.get(i))) {
+                log.append(drawn.get(i));
             }
         }
+        log.finish();
+        drawQueries(log.results());
+        queryMillis = log.timeMillis();
         cut = (int) random.between(0, steps.size());
     }
 
@@ -176,16 +210,20 @@ final class StateMachineChecks {
         return steps.subList(cut, steps.size());
     }
 
-    private void newMachinesAreEmpty() {
-        byte[] firstState = plain().state();
+    private void newMachinesAreEqual() {
+        MachineHarness first = plain();
+        isDurable = first.isDurable();
+        emptyState = first.state();
         new WallClockWaiter().awaitNext(Duration.ofMillis(1));
         SafetyChecker.require(
-                snapshotsMayDiffer || Arrays.equals(firstState, plain().state()),
+                snapshotsMayDiffer || Arrays.equals(emptyState, plain().state()),
                 "a new machine is empty: two differ in " + states() + " though neither was given a"
                         + " command, so that constructor or " + method() + " goes by the clock or by chance");
-        plain(steps);
+    }
+
+    private void newMachinesAreEmpty() {
         SafetyChecker.require(
-                snapshotsMayDiffer || Arrays.equals(firstState, plain().state()),
+                snapshotsMayDiffer || Arrays.equals(emptyState, plain().state()),
                 "a new machine is empty: after another one has worked, it is not, so that the two share something");
     }
 
@@ -202,8 +240,17 @@ final class StateMachineChecks {
 
     private Observed observe(MachineHarness machine) {
         List<byte[]> results = new ArrayList<>();
-        steps.forEach(step -> results.add(machine.apply(step)));
-        queryBytes.forEach(queryInput -> results.add(machine.query(queryInput)));
+        for (int i = 0; i < steps.size(); i++) {
+            results.add(machine.apply(steps.get(i)));
+            if (i == timers.size()) {
+                timers.add(machine.timer());
+            } else {
+                machine.requireTimer(
+                        timers.get(i),
+                        "timers are deterministic: two machines that were given the same commands differ in ");
+            }
+        }
+        queryBytes.forEach(queryInput -> results.add(machine.query(queryMillis, queryInput)));
         return new Observed(results, ByteBuffer.wrap(snapshotsMayDiffer ? new byte[0] : machine.state()));
     }
 
@@ -217,6 +264,21 @@ final class StateMachineChecks {
             requireEqual(observed.results.get(i), again.results.get(i), rule + "their answers to " + asked + HINT);
         }
         SafetyChecker.require(observed.state.equals(again.state), rule + states() + HINT);
+    }
+
+    /** Compares a machine with one that was not asked for its timer, as only the leader's is. */
+    private void timerIsPure() {
+        if (timers.stream().allMatch(Optional::isEmpty)) {
+            return;
+        }
+        String rule = "scheduledCommand changes nothing: a machine that was asked and another differ in ";
+        MachineHarness asked = plain();
+        MachineHarness other = plain();
+        for (Step step : steps) {
+            requireEqual(asked.apply(step), other.apply(step), rule + "their answers to " + step);
+            var unused = asked.timer();
+        }
+        requireAlike(asked, other, List.of(), rule);
     }
 
     private void applyKeepsNoBuffer() {
@@ -255,8 +317,8 @@ final class StateMachineChecks {
             asked.apply(step);
             other.apply(step);
             for (byte[] queryInput : queryBytes) {
-                byte[] result = asked.query(queryInput);
-                byte[] again = asked.query(queryInput);
+                byte[] result = asked.query(queryMillis, queryInput);
+                byte[] again = asked.query(queryMillis, queryInput);
                 SafetyChecker.require(
                         Arrays.equals(result, again),
                         "query changes nothing: " + MachineHarness.text(queryInput) + " is answered by "
@@ -353,16 +415,21 @@ final class StateMachineChecks {
         requireEqualStates(one, other, rule);
         for (Step step : following) {
             requireEqual(one.apply(step), other.apply(step), rule + "their answers to " + step);
+            one.requireTimer(other.timer(), rule);
         }
         for (byte[] queryInput : queryBytes) {
             String query = MachineHarness.text(queryInput);
-            requireEqual(one.query(queryInput), other.query(queryInput), rule + "their answers to the query " + query);
+            requireEqual(
+                    one.query(queryMillis, queryInput),
+                    other.query(queryMillis, queryInput),
+                    rule + "their answers to the query " + query);
         }
         requireEqualStates(one, other, rule);
     }
 
     private void requireEqualStates(MachineHarness one, MachineHarness other, String rule) {
         SafetyChecker.require(snapshotsMayDiffer || Arrays.equals(one.state(), other.state()), rule + states());
+        one.requireTimer(other.timer(), rule);
     }
 
     private String states() {

@@ -3,9 +3,12 @@ package io.raftlite.sim;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,6 +37,9 @@ import java.util.function.Supplier;
  *   <li>{@code restore} replaces the whole state with the captured one, even if the stream returns only a few bytes at
  *       a time.
  * </ul>
+ *
+ * <p>{@linkplain StateMachine#scheduledCommand Timers} fire, and the log time skips ahead to their deadlines. A timer must depend only
+ * on the state, also after a restore. Its command must be valid, and must remove its deadline.
  *
  * <p>A {@link DurableStateMachine} runs in temporary directories, and is compared by its digest. Instead of the last
  * two rules, it has these:
@@ -66,8 +72,9 @@ public final class StateMachineContract {
 
     private final MachineInvariants rules = new MachineInvariants();
     private final Supplier<StateMachine> factory;
-    private Optional<Function<Lots, ByteBuffer>> commands = Optional.empty();
-    private Optional<Function<Lots, ByteBuffer>> queries = Optional.empty();
+    private Optional<Generator> commands = Optional.empty();
+    private Optional<Generator> queries = Optional.empty();
+    private Duration maxIdle = Duration.ZERO;
     private boolean snapshotsMayDiffer;
     private long firstSeed = 1;
     private long lastSeed = DEFAULT_SEEDS;
@@ -83,13 +90,53 @@ public final class StateMachineContract {
 
     /** Sets how to create a random command; {@code validate} may refuse some. */
     public StateMachineContract commands(Function<Lots, ByteBuffer> commands) {
-        this.commands = Optional.of(commands);
+        this.commands = Optional.of(Generator.of(commands));
         return this;
     }
 
     /** Sets how to create a random query; without this, there are none. */
     public StateMachineContract queries(Function<Lots, ByteBuffer> queries) {
-        this.queries = Optional.of(queries);
+        this.queries = Optional.of(Generator.of(queries));
+        return this;
+    }
+
+    /**
+     * Sets how to create a command that refers to an earlier one, in place of {@link #commands}. The function also gets the last 20
+     * commands that it has created and the machine has applied, with their results, oldest first; none at the start of a seed.
+     */
+    public StateMachineContract commandsFromResults(BiFunction<Lots, List<CommandResult>, ByteBuffer> commands) {
+        this.commands = Optional.of(new Generator(commands, true));
+        return this;
+    }
+
+    /** Sets how to create a query from the list that {@link #commandsFromResults} gets, in place of {@link #queries}. */
+    public StateMachineContract queriesFromResults(BiFunction<Lots, List<CommandResult>, ByteBuffer> queries) {
+        this.queries = Optional.of(new Generator(queries, true));
+        return this;
+    }
+
+    /**
+     * Lets up to this much log time pass between some commands, for a machine with deadlines that it has no timer for. The deadlines
+     * of timers are reached without this, and end an idle period.
+     *
+     * @param maxIdle from 0, the default, to 3650 days
+     */
+    public StateMachineContract maxIdle(Duration maxIdle) {
+        this.maxIdle = TimerChecker.requireIdle(maxIdle);
+        return this;
+    }
+
+    /**
+     * Sets what must hold at every log time at which no timer is due, such as "no job is hidden after its timeout". The state
+     * after a command is checked with the time of that command, and with the last millisecond before its timer; without a timer,
+     * with a time ten years later. So a timer that is missing or too late breaks the invariant, and a slow leader does not.
+     *
+     * @param type the class of the state machine
+     * @param holds gets the machine, and the log time in milliseconds
+     */
+    public <M extends StateMachine> StateMachineContract timedInvariant(
+            String name, Class<M> type, BiPredicate<? super M, Long> holds) {
+        rules.addTimed(name, type, holds);
         return this;
     }
 
@@ -144,13 +191,14 @@ public final class StateMachineContract {
      * that of another process, to detect dependencies on the process, such as the order of a {@code Set.of}.
      */
     public long hash() {
-        Function<Lots, ByteBuffer> draw =
+        Generator draw =
                 commands.orElseThrow(() -> new IllegalArgumentException("commands(…) must say how to draw a command"));
         long applied = 0;
         long hash = 0;
         List<StateMachineChecks> repeated = new ArrayList<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            StateMachineChecks checks = new StateMachineChecks(factory, draw, queries, snapshotsMayDiffer, seed);
+            StateMachineChecks checks =
+                    new StateMachineChecks(factory, draw, queries, maxIdle, snapshotsMayDiffer, seed);
             applied += checks.run();
             hash = Lots.with(hash, checks.hash());
             if (repeated.size() < REPEATED) {

@@ -14,7 +14,8 @@
  *       rare {@code Situation}s; {@code Recording} makes an HTML page, and {@code ProtocolTrace} a trace for TLA+.
  *   <li>Linearizability: {@code LinearizabilityChecker} checks a {@code History}; {@code CheckHistory} is its command.
  *   <li>For users' code: {@code StateMachineContract}, {@code ClusterSimulation}, {@code StorageContract} and
- *       {@code TransportContract}.
+ *       {@code TransportContract}. {@code TimerChecker} has the rules for timers; {@code CommandSequence} and
+ *       {@code IdlePeriods} let the log time reach their deadlines.
  * </ul>
  *
  * <p>The tests of this package also run more of the product in the simulator: the node's engine ({@code EngineRun}, on

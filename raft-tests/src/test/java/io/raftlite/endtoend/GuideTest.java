@@ -70,7 +70,7 @@ class GuideTest {
             }
         }
 
-        assertThat(run).isEqualTo(3);
+        assertThat(run).isEqualTo(4);
     }
 
     @Test

@@ -60,7 +60,8 @@ class WatchesUnderFaultsTest {
         Simulation world = cluster.world();
         world.failures().runWithReport(() -> {
             Lots random = new Lots(seed, "watches");
-            MachineWorkload clients = new MachineWorkload(world, random, StoreCommands::drawn, Optional.empty());
+            MachineWorkload clients =
+                    new MachineWorkload(world, random, Generator.of(StoreCommands::drawn), Optional.empty());
             List<WatchClient> watchers = new ArrayList<>();
             for (String prefix : List.of("", "q/", "a")) {
                 watchers.add(new WatchClient(world, changeLog, new Lots(random.next(), "follower"), prefix));
