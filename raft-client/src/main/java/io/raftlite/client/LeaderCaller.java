@@ -64,6 +64,11 @@ final class LeaderCaller {
         return send(request, Deadline.in(timeout.plus(wait)), attemptTimeout.plus(wait));
     }
 
+    /** Sends one attempt of a long poll to this node; the future may be canceled. */
+    CompletableFuture<NodeResponse> poll(URI node, ClientRequest request, Duration wait) {
+        return caller.poll(node, request, attemptTimeout.plus(wait));
+    }
+
     /** Sends an urgent request; a node that takes longer than {@code attempt} is given up. */
     CompletableFuture<NodeResponse> sendSoon(ClientRequest request, Deadline deadline, Duration attempt) {
         return send(request, deadline, Durations.min(attempt, attemptTimeout));

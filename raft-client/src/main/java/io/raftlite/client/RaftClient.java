@@ -8,6 +8,7 @@ import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Libraries;
 import io.raftlite.protocol.CommandFrames;
@@ -26,14 +27,17 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands to a cluster, and reads from it. It finds the leader from any endpoint, also after a change of leader.
@@ -62,6 +66,7 @@ public final class RaftClient implements AutoCloseable {
     private final BatchCaller batches;
     private final HttpCaller caller;
     final ClientContext cluster;
+    final BlockingQueries waits;
     private final LeaseRenewer leases;
     private final LockQueues places;
     private final WatchRegistry watches;
@@ -75,11 +80,13 @@ public final class RaftClient implements AutoCloseable {
         this(
                 builder,
                 new Endpoints(builder.endpoints),
+                new Semaphore(BlockingQueries.MAX_WAITING),
                 endpoints -> new BatchCaller(
                         new HttpCaller(builder.timeout, endpoints, builder.security(), builder.usesOnlyEndpoints)));
     }
 
-    private RaftClient(Builder builder, Endpoints endpoints, Function<Endpoints, BatchCaller> connections) {
+    private RaftClient(
+            Builder builder, Endpoints endpoints, Semaphore waitSlots, Function<Endpoints, BatchCaller> connections) {
         Duration timeout = builder.timeout;
         this.settings = builder;
         this.batches = connections.apply(endpoints);
@@ -90,6 +97,7 @@ public final class RaftClient implements AutoCloseable {
         LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, builder.maxBlock);
         ClientFutures calls = new ClientFutures(builder.executor, caller::isClosed, builder.meter);
         this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
+        this.waits = new BlockingQueries(cluster, waitSlots);
         this.leases = new LeaseRenewer(cluster);
         this.places = new LockQueues(cluster);
         // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
@@ -187,6 +195,45 @@ public final class RaftClient implements AutoCloseable {
     /** Sends a query to any state machine. The bytes are copied. */
     public CompletableFuture<Answer> read(ByteBuffer query, ReadOptions options) {
         return call(() -> query(query, options), RaftClient::answer);
+    }
+
+    /**
+     * Repeats a linearizable query to any state machine whenever the state has changed, until the result meets a condition.
+     * Completes with that result, or else with the latest one at the timeout. A condition that holds only briefly may be missed.
+     * To wait for the next change, use {@code answer -> answer.index() > last.index()}.
+     *
+     * <p>The wait continues through changes of leader and the loss of a node; cancel the future to end it. It fails as a read does if
+     * no node can serve the query within {@link Builder#timeout}. At most 1,024 queries of a client wait at a time. A node of release
+     * 1.2, or one with too many waiters, is asked four times a second instead.
+     *
+     * @param query has 64 KiB at most, and is copied
+     * @param condition runs on a thread of the client. If it throws an exception, the future fails with {@link
+     *     RaftClientException.InvalidCommand}
+     */
+    public CompletableFuture<Answer> awaitState(ByteBuffer query, Predicate<Answer> condition, Duration timeout) {
+        Objects.requireNonNull(query, "query");
+        return waits.await(() -> query, answer -> answer, condition, timeout);
+    }
+
+    /**
+     * Returns the lowest {@code commandVersion} of the members' state machines. Send a new kind of command only once this has reached
+     * its version. It is 1 while a member has never responded to the node that is asked, if that node runs release 1.2, and for the
+     * key-value store, which checks its commands itself.
+     */
+    public CompletableFuture<Integer> commonVersion() {
+        return cluster.calls()
+                .begin(() -> execute(ClientRequest.commonVersion()).handle(RaftClient::version), version -> version);
+    }
+
+    private static int version(@Nullable NodeResponse response, @Nullable Throwable failure) {
+        if (response != null) {
+            return (int) Math.max(1, Json.number(response.json(), "commonVersion"));
+        }
+        RaftClientException reason = ClientFutures.toClientException(failure);
+        if (!reason.code().equals("no-such-path")) {
+            throw reason;
+        }
+        return 1;
     }
 
     ClientRequest query(ByteBuffer query, ReadOptions options) {
@@ -403,7 +450,8 @@ public final class RaftClient implements AutoCloseable {
         List<URI> endpoints = settings.endpoints.stream()
                 .map(node -> Endpoint.group(node, name))
                 .toList();
-        RaftClient group = new RaftClient(settings, cluster.endpoints().ofGroup(endpoints), batches::sharedBy);
+        RaftClient group =
+                new RaftClient(settings, cluster.endpoints().ofGroup(endpoints), waits.slots(), batches::sharedBy);
         ofGroups.add(group.leases);
         return group;
     }
@@ -452,6 +500,7 @@ public final class RaftClient implements AutoCloseable {
     public void close() {
         forgetExit();
         session.ifPresent(SessionWriter::close);
+        waits.close();
         cluster.leader().close();
         caller.close();
         leases.close();

@@ -2,8 +2,10 @@ package io.raftlite.client;
 
 import io.raftlite.client.http.ClientRequest;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Sends commands of a program's own types to its state machine, and reads from it. It uses the {@link RaftClient} that created
@@ -42,6 +44,16 @@ public final class TypedClient<C, R> {
     /** Sends a query. */
     public CompletableFuture<R> read(C query, ReadOptions options) {
         return client.callStateMachine(() -> client.query(bytes(query), options), this::result);
+    }
+
+    /** Waits until the result of a query meets a condition, like {@link RaftClient#awaitState}. */
+    public CompletableFuture<R> awaitState(C query, Predicate<? super R> condition, Duration timeout) {
+        return client.waits.<R>await(() -> bytes(query), this::result, condition, timeout);
+    }
+
+    /** Returns the version of the commands that every member knows, like {@link RaftClient#commonVersion}. */
+    public CompletableFuture<Integer> commonVersion() {
+        return client.commonVersion();
     }
 
     private ByteBuffer bytes(C command) {

@@ -205,14 +205,30 @@ final class GroupLocator {
 
     /** Responds to a client's request for a group that does not run here. Never fails. */
     CompletableFuture<ApiResponse> missing(String group, ResponseContext pages) {
+        return isCatalogCurrent(group)
+                .thenApplyAsync(current -> missing(group, current, pages), host.background())
+                .exceptionally(failure -> Problem.NODE_STOPPING.response("the node is about to stop", pages));
+    }
+
+    /** Returns whether the current catalog lacks a group, and this node is not about to start it. Never fails. */
+    CompletableFuture<Boolean> isAbsent(String group) {
+        return isCatalogCurrent(group)
+                .thenApplyAsync(
+                        current -> current
+                                && catalog.flatMap(own -> own.state().group(group))
+                                        .isEmpty()
+                                && !mayStart(group),
+                        host.background())
+                .exceptionally(failure -> false);
+    }
+
+    /** Reads the catalog if it lacks a group, and returns false if that fails. */
+    private CompletableFuture<Boolean> isCatalogCurrent(String group) {
         CompletableFuture<Boolean> isCurrent = catalog.filter(
                         own -> own.state().group(group).isEmpty())
                 .map(own -> own.read().handle((state, failure) -> failure == null))
                 .orElseGet(() -> completedFuture(true));
-        return Timer.OF_NODES
-                .completeAfter(READ_TIMEOUT, isCurrent, () -> false, host.background())
-                .thenApplyAsync(current -> missing(group, current, pages), host.background())
-                .exceptionally(failure -> Problem.NODE_STOPPING.response("the node is about to stop", pages));
+        return Timer.OF_NODES.completeAfter(READ_TIMEOUT, isCurrent, () -> false, host.background());
     }
 
     private ApiResponse missing(String group, boolean isCatalogCurrent, ResponseContext pages) {

@@ -50,6 +50,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xnio.XnioIoThread;
 
 /**
  * What a node has once, whatever the number of its groups: port, certificates, links, threads and budgets. A plain node is a
@@ -61,6 +62,7 @@ final class NodeHost implements EngineHost, AutoCloseable {
     /** The other processors read sockets, write the log, and run the state machines. */
     private static final int PROCESSORS_PER_LOOP = 2;
 
+    private static final String LOOP_THREAD = "raft-loop-";
     private static final long TAIL_BYTES = 8 << 20;
 
     /** How many scheduled backups are made at a time. With one, a state machine that hangs would stop those of all groups. */
@@ -123,7 +125,7 @@ final class NodeHost implements EngineHost, AutoCloseable {
         this.workers = new SharedThreads(threads("raft-work-" + name, true));
         // The network goes first, so that the peers write their logs while this node writes its own.
         this.loops = Stream.generate(() -> new GroupScheduler(
-                        threads("raft-loop-" + name, false), round -> workers.batch(() -> links.batch(round))))
+                        threads(LOOP_THREAD + name, false), round -> workers.batch(() -> links.batch(round))))
                 .limit(isPlain ? 1 : Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_LOOP))
                 .toList();
         this.background = new SharedThreads(threads("raft-task-" + name, true));
@@ -201,6 +203,12 @@ final class NodeHost implements EngineHost, AutoCloseable {
             thread.setContextClassLoader(loader);
             return thread;
         };
+    }
+
+    /** Returns whether heartbeats need the calling thread, so that it must not block. */
+    static boolean isProtocolThread() {
+        return XnioIoThread.currentThread() != null
+                || Thread.currentThread().getName().startsWith(LOOP_THREAD);
     }
 
     /** Opens the port, unless the application's web server serves this node. */

@@ -11,6 +11,7 @@ import io.raftlite.node.http.GroupRouter;
 import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.Codec;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import java.util.function.Supplier;
  * <p>At a node that also has kinds, a new group is founded only after the catalog has its name, so its very first start needs a
  * majority of all nodes.
  *
- * <p>Or register kinds of state machines with the {@link #builder}, and {@link #create}, {@link #move} and {@link #remove} groups while
+ * <p>Or register kinds of state machines with the {@link #builder}, and {@link #create}, {@link #move} and {@link #deleteGroup} groups while
  * the cluster runs.
  *
  * <p>Thread-safe. The methods block while they read a disk.
@@ -135,6 +136,7 @@ public final class RaftGroups implements AutoCloseable {
     private final Optional<GroupRestorer> restorer;
     private final GroupLocator locator;
     private final ClusterSurvey survey;
+    private final RoutedGroups routed;
 
     /** Several groups may be opening, but the factories and the listener of the program are called by one thread at a time. */
     private final Object programCalls = new Object();
@@ -164,6 +166,7 @@ public final class RaftGroups implements AutoCloseable {
                 own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
         this.locator = new GroupLocator(host, groups, managed, inventory);
+        this.routed = new RoutedGroups(host, groups, managed, locator);
         this.survey = new ClusterSurvey(host, locator, admin);
         locator.opening();
         HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, survey, inventory)
@@ -281,12 +284,12 @@ public final class RaftGroups implements AutoCloseable {
         Addresses.requireGroup(requireNonNull(name, "name"));
         if (managed.filter(own -> own.has(name) || name.equals(Catalog.NAME)).isPresent()) {
             throw new IllegalStateException("the group " + name + " was created at run time, and the node starts and"
-                    + " deletes it by itself; use find, or remove");
+                    + " deletes it by itself; use find, or deleteGroup");
         }
     }
 
     /**
-     * Creates a group in the cluster, also on other nodes than this one. Like {@link #move} and {@link #remove}, it needs a
+     * Creates a group in the cluster, also on other nodes than this one. Like {@link #move} and {@link #deleteGroup}, it needs a
      * majority of all nodes, continues if the caller or this node goes away, and can be repeated.
      *
      * @param kind as given to the {@link Builder} at each of its nodes
@@ -344,8 +347,19 @@ public final class RaftGroups implements AutoCloseable {
      *
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again
      */
-    public CompletableFuture<Boolean> remove(String name, Duration wait) {
+    public CompletableFuture<Boolean> deleteGroup(String name, Duration wait) {
         return admin().delete(name, wait);
+    }
+
+    /**
+     * Deletes a group at every node.
+     *
+     * @deprecated use {@link #deleteGroup}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public CompletableFuture<Boolean> remove(String name, Duration wait) {
+        return deleteGroup(name, wait);
     }
 
     private GroupAdmin admin() {
@@ -360,9 +374,20 @@ public final class RaftGroups implements AutoCloseable {
      * @throws IllegalStateException if the group runs here: close it first
      * @throws NodeException if the data cannot be deleted
      */
-    public void delete(String name) throws NodeException {
+    public void deleteLocalData(String name) throws NodeException {
         requireFixed(name);
         groups.delete(name);
+    }
+
+    /**
+     * Deletes the data of a group at this node only.
+     *
+     * @deprecated use {@link #deleteLocalData}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public void delete(String name) throws NodeException {
+        deleteLocalData(name);
     }
 
     /**
@@ -394,6 +419,24 @@ public final class RaftGroups implements AutoCloseable {
         return managed.isPresent() && name.equals(Catalog.NAME) ? Optional.empty() : groups.find(name);
     }
 
+    /**
+     * Returns the calls to a group, on whichever nodes it runs: {@code node.typed(tenant, COMMANDS, RESULTS).submit(command)}. This
+     * method is cheap, and does not check that the group exists. Other nodes are called with the certificate of this one, and no
+     * token is needed.
+     *
+     * @param commands how the state machine reads commands and queries, such as {@link io.raftlite.typed.TypedMachine#commands}
+     * @param results how it writes results
+     * @throws IllegalArgumentException if no group of a program can have this name
+     */
+    public <C, R> TypedGroup<C, R> typed(String name, Codec<C> commands, Codec<R> results) {
+        Addresses.requireGroup(requireNonNull(name, "name"));
+        if (managed.isPresent() && name.equals(Catalog.NAME)) {
+            throw new IllegalArgumentException(
+                    "the group " + name + " belongs to the nodes, and takes no typed commands");
+        }
+        return new TypedGroup<>(routed, name, commands, results);
+    }
+
     /** Returns the group of the catalog, which {@link #find} hides. */
     Optional<RaftNode> catalog() {
         return groups.find(Catalog.NAME);
@@ -417,5 +460,6 @@ public final class RaftGroups implements AutoCloseable {
     public void close() {
         managed.ifPresent(ManagedGroups::close);
         groups.close();
+        routed.close();
     }
 }

@@ -11,6 +11,7 @@ import io.raftlite.http.Security;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.StateWaiters;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.BackupTrial;
@@ -62,11 +63,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     private final NodeCalls callContext;
     private final Calls calls;
     private final Calls requests;
+    private final StateReads reads;
     private final ApplicationHooks hooks;
     private final GroupLifecycle lifecycle = new GroupLifecycle();
     private final LocalMember member;
@@ -192,6 +194,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
         Duration retryTimeout = config.tuning().retryTimeout();
         this.calls = Calls.ofProgram(callContext, retryTimeout, completer, config.hasTokens());
         this.requests = Calls.ofRequests(callContext, config.electionTimeout().multipliedBy(2));
+        this.reads = new StateReads(this, this.machine, calls, completer, budgets.waiters());
         this.hooks = new ApplicationHooks(
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
         BackupTrial trial = new BackupTrial(
@@ -459,11 +462,41 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      *     it throws an exception, the future fails with {@link RaftException.Rejected}
      */
     public <T> CompletableFuture<T> read(Supplier<T> query) {
-        AtomicReference<T> value = new AtomicReference<>();
-        ByteBuffer queryId = machine.taskQuery(() -> value.set(query.get()));
-        CompletableFuture<Applied> result = calls.read(queryId);
-        var unused = result.whenComplete((applied, failure) -> machine.removeTask(queryId));
-        return TypedMachineCalls.of(result, applied -> value.get());
+        return reads.read(timeMillis -> query.get());
+    }
+
+    /**
+     * Reads the state machine like {@link #read(Supplier)}, and gives the query {@linkplain StateMachine#query(long, ByteBuffer) the
+     * present log time} in milliseconds: {@code node.readWithTime(now -> offer.deadline - now)}.
+     */
+    public <T> CompletableFuture<T> readWithTime(LongFunction<T> query) {
+        return reads.read(requireNonNull(query, "query"));
+    }
+
+    /**
+     * Waits, without polling, until the state meets a condition: {@code node.awaitState(queue::size, size -> size > 0, timeout)}.
+     * Completes with the first result that meets it, or else with the latest result at the timeout. The result is linearizable.
+     *
+     * <p>The query runs at once, and again after commands, snapshots and restores. Several commands may be applied between two
+     * runs, so a condition that holds only briefly may be missed. The passing of log time alone repeats no query.
+     *
+     * <p>The wait continues through changes of leader; cancel the future to end it. It fails as a read does if this node stops,
+     * or stays without a leader, which may take until after the timeout. It fails with {@link RaftException.Overloaded} if too
+     * many wait here, and with {@link RaftException.Rejected} if the query or the condition throws an exception.
+     *
+     * @param query runs like that of {@link #read(Supplier)}
+     * @param condition may run on any thread, so it must use only its argument, and must not block
+     */
+    public <T> CompletableFuture<T> awaitState(Supplier<T> query, Predicate<T> condition, Duration timeout) {
+        return reads.await(requireNonNull(query, "query"), requireNonNull(condition, "condition"), timeout);
+    }
+
+    /**
+     * Waits like {@link #awaitState(Supplier, Predicate, Duration)}, with a query as for {@link #read(ByteBuffer)}, of 64 KiB at
+     * most. A machine with a database runs it in a view, beside the commands.
+     */
+    public CompletableFuture<Applied> awaitState(ByteBuffer query, Predicate<Applied> condition, Duration timeout) {
+        return reads.await(requireNonNull(query, "query"), requireNonNull(condition, "condition"), timeout);
     }
 
     /**
@@ -546,12 +579,24 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     /**
      * Returns the version of the commands that every member knows, as far as this node has heard: the lowest {@link
-     * StateMachine#commandVersion}. Until all members have responded, it is 1, which may take a few seconds after the first
-     * call. Never blocks.
+     * StateMachine#commandVersion}. A member that has never responded counts as 1.
+     *
+     * <p>The first call waits for the members' responses, for two seconds at most; later calls never block. Nor does a first call
+     * from the state machine or on an I/O thread of Undertow, which returns 1: use {@link #fetchCommonVersion} there.
      */
     public int commonVersion() {
         var unused = versionCheck.get();
-        return version.get();
+        boolean mayBlock = !NodeHost.isProtocolThread() && Thread.currentThread() != engine.applierThread();
+        return mayBlock ? version.awaitFirst(host.background()) : version.get();
+    }
+
+    /**
+     * Returns {@link #commonVersion} without blocking, after asking the members, unless that was done within the last second.
+     * Nothing is polled between the calls.
+     */
+    @Override
+    public CompletableFuture<Integer> fetchCommonVersion() {
+        return completer.relay(version.fetch(host.background()));
     }
 
     /**
@@ -566,6 +611,12 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Deprecated
     public Calls calls() {
         return requests;
+    }
+
+    @Override
+    @Deprecated
+    public StateWaiters waiters() {
+        return reads.waiters();
     }
 
     @Override
@@ -794,6 +845,10 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     NodeCalls callContext() {
         return callContext;
+    }
+
+    boolean isStore() {
+        return machine.store().isPresent();
     }
 
     Engine engine() {

@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import io.raftlite.RaftException;
 import io.raftlite.replica.Applied;
+import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -13,18 +14,23 @@ final class TypedMachineCalls {
 
     static <C, R> CompletableFuture<R> of(
             TypedMachine<C, R, ?> machine, C command, Function<ByteBuffer, CompletableFuture<Applied>> submit) {
+        return of(machine.commands(), machine.results(), command, submit);
+    }
+
+    static <C, R> CompletableFuture<R> of(
+            Codec<C> commands, Codec<R> results, C command, Function<ByteBuffer, CompletableFuture<Applied>> submit) {
         ByteBuffer bytes;
         try {
-            bytes = machine.commands().encode(command);
+            bytes = commands.encode(command);
         } catch (IllegalArgumentException wrong) {
             return CompletableFuture.failedFuture(new RaftException.Rejected(String.valueOf(wrong.getMessage())));
         }
-        return of(submit.apply(bytes), applied -> result(machine, applied));
+        return of(submit.apply(bytes), applied -> result(results, applied));
     }
 
-    private static <R> R result(TypedMachine<?, R, ?> machine, Applied applied) {
+    static <R> R result(Codec<R> results, Applied applied) {
         try {
-            return machine.results().decode(applied.result());
+            return results.decode(applied.result());
         } catch (RuntimeException unreadable) {
             throw new RaftException.OutcomeUnknown("the command was applied at index " + applied.index()
                     + ", but this version of the program cannot read its result: " + unreadable.getMessage());
@@ -32,7 +38,7 @@ final class TypedMachineCalls {
     }
 
     /** Fails with the same exception as the result. {@code thenApply} would wrap it. */
-    static <T> CompletableFuture<T> of(CompletableFuture<Applied> result, Function<Applied, T> value) {
+    static <A, T> CompletableFuture<T> of(CompletableFuture<A> result, Function<A, T> value) {
         CompletableFuture<T> typed = result.newIncompleteFuture();
         var unused = result.whenComplete((applied, failure) -> {
             if (failure != null) {

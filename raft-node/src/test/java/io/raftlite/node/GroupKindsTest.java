@@ -56,7 +56,7 @@ class GroupKindsTest {
     }
 
     private void remove(String name) throws Exception {
-        assertThat(node.remove(name, WAIT).get(2, MINUTES)).isTrue();
+        assertThat(node.deleteGroup(name, WAIT).get(2, MINUTES)).isTrue();
         assertThat(data.resolve("groups").resolve(name)).doesNotExist();
     }
 

@@ -98,7 +98,7 @@ class GroupOperationsTest {
                 .isDirectoryContaining("glob:**.snap"));
         nodes.get("A").close();
         start("A");
-        done(nodes.get("A").remove("orders", WAIT));
+        done(nodes.get("A").deleteGroup("orders", WAIT));
         awaitNoData("A");
     }
 
@@ -197,7 +197,7 @@ class GroupOperationsTest {
         assertThat(add("C", 1)).isEqualTo(1);
         nodes.get("C").close();
 
-        done(nodes.get("A").remove("orders", WAIT));
+        done(nodes.get("A").deleteGroup("orders", WAIT));
         done(nodes.get("A").create("orders", "sum", Set.of(), WAIT));
         assertThat(add("A", 10)).isEqualTo(10);
 

@@ -145,7 +145,7 @@ class IndependentGroupsTest {
 
         create("orders");
         node.group("fixed", new Sum()).submit(Sum.number(1)).get(1, MINUTES);
-        assertThat(node.remove("orders", WAIT).get(2, MINUTES)).isTrue();
+        assertThat(node.deleteGroup("orders", WAIT).get(2, MINUTES)).isTrue();
 
         mayOpen.countDown();
         assertThat(started.poll(1, MINUTES)).isEqualTo("archive");
@@ -177,7 +177,7 @@ class IndependentGroupsTest {
     void a_group_that_is_deleted_while_it_opens_leaves_no_data() throws Exception {
         createSlowly("archive");
 
-        assertThat(node.remove("archive", Duration.ZERO).get(1, MINUTES)).isFalse();
+        assertThat(node.deleteGroup("archive", Duration.ZERO).get(1, MINUTES)).isFalse();
         create("orders");
         mayOpen.countDown();
 

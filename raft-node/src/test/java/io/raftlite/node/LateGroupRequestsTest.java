@@ -48,7 +48,7 @@ class LateGroupRequestsTest {
     }
 
     private void remove(String name) throws Exception {
-        assertThat(node.remove(name, WAIT).get(2, MINUTES)).isTrue();
+        assertThat(node.deleteGroup(name, WAIT).get(2, MINUTES)).isTrue();
     }
 
     private JsonObject send(String method, String nameAndQuery, String body) throws Exception {

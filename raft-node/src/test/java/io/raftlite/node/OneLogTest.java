@@ -203,7 +203,7 @@ class OneLogTest {
         add(nodes.get("A").group("carts", Set.of("A"), new Sum()), 1);
 
         assertThat(fixed.status().term()).isZero();
-        done(nodes.get("C").remove("orders", WAIT));
+        done(nodes.get("C").deleteGroup("orders", WAIT));
         assertThat(add(fixed, 5)).isEqualTo(5);
     }
 
@@ -229,7 +229,7 @@ class OneLogTest {
         awaitVoters(catalog("C"), 2);
         lead("C");
 
-        done(nodes.get("C").remove("orders", WAIT));
+        done(nodes.get("C").deleteGroup("orders", WAIT));
 
         await().atMost(WAIT).until(() -> nodes.get("B").find("orders").isEmpty());
     }
@@ -263,7 +263,7 @@ class OneLogTest {
         startGroups("B", joining("B"));
         awaitVoters(catalog("B"), 2);
         done(nodes.get("A").create("orders", "sum", Set.of("A", "B"), WAIT));
-        done(nodes.get("A").remove("orders", WAIT));
+        done(nodes.get("A").deleteGroup("orders", WAIT));
         URI listing = urls.get("A").resolve("/api/v1/groups");
         await().atMost(WAIT).until(() -> {
             try (InputStream body = listing.toURL().openStream()) {
@@ -323,7 +323,7 @@ class OneLogTest {
         done(startFounder("C").create("orders", "sum", Set.of("C"), WAIT));
         done(nodes.get("C").create("carts", "sum", Set.of("C"), WAIT));
         nodes.get("C").close();
-        CompletableFuture<Boolean> delete = nodes.get("A").remove("orders", WAIT);
+        CompletableFuture<Boolean> delete = nodes.get("A").deleteGroup("orders", WAIT);
         remove("C");
         done(delete);
         done(nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));

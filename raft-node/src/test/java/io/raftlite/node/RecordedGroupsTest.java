@@ -65,7 +65,7 @@ class RecordedGroupsTest {
             RaftNode sums = node.find("sums").orElseThrow();
             assertThat(add(sums, 10, "k")).as("the result of the first attempt").isEqualTo(11);
             assertThat(add(sums, 1_000, "new")).isEqualTo(1_111);
-            assertThat(node.remove("orders", Duration.ofMinutes(1)).get(1, MINUTES))
+            assertThat(node.deleteGroup("orders", Duration.ofMinutes(1)).get(1, MINUTES))
                     .isTrue();
             assertThat(get("/api/v1/groups"))
                     .contains("\"name\":\"later\"", "\"kind\":\"sum\"")

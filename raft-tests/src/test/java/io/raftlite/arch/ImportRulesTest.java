@@ -63,6 +63,7 @@ final class ImportRulesTest {
     private static final String STATE = "io.raftlite.node.state";
     private static final String CATALOG = "io.raftlite.node.catalog";
     private static final String RECOVERY = "io.raftlite.node.recovery";
+    private static final String ROUTING = "io.raftlite.node.routing";
     private static final String METRICS = "io.raftlite.node.metrics";
     private static final String EVENTS = "io.raftlite.node.events";
     private static final String STORE = "io.raftlite.node.store";
@@ -297,6 +298,14 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areNotOursExcept(RECOVERY, CATALOG, MEMBERS, SERVER, DISK, CORE, TYPED));
 
     @ArchTest
+    static final ArchRule routed_calls_see_a_node_as_its_api_does = classes()
+            .that()
+            .resideInAPackage(ROUTING)
+            .should()
+            .onlyDependOnClassesThat(
+                    areNotOursExcept(ROUTING, API, ACCESS, MEMBERS, SERVER, CALLS, CORE, REPLICA, HTTP));
+
+    @ArchTest
     static final ArchRule thread_pools_see_nothing_of_a_node =
             classes().that().resideInAPackage(THREADS).should().onlyDependOnClassesThat(areNotOursExcept(THREADS));
 
@@ -377,8 +386,8 @@ final class ImportRulesTest {
             .resideInAPackage(NODE)
             .should()
             .onlyDependOnClassesThat(areNotOursExcept(
-                            NODE, THREADS, MEMORY, RECOVERY, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS, BACKUP, API,
-                            MEMBERS, METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS)
+                            NODE, THREADS, MEMORY, RECOVERY, ROUTING, CATALOG, STATE, ENGINE, CALLS, SERVER, ACCESS,
+                            BACKUP, API, MEMBERS, METRICS, EVENTS, CORE, REPLICA, TYPED, HTTP, DISK, TLS)
                     .or(STARTED));
 
     @ArchTest
@@ -476,6 +485,7 @@ final class ImportRulesTest {
                     ENGINE,
                     CATALOG,
                     RECOVERY,
+                    ROUTING,
                     STATE,
                     MEMORY,
                     METRICS,

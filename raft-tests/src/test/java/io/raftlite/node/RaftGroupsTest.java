@@ -372,14 +372,14 @@ class RaftGroupsTest {
         RaftGroups node = nodes.get("A");
         RaftNode sums = node.group("sums", Set.of("A"), new Registers());
         assertThat(add(sums, 3)).isEqualTo(3);
-        assertThatThrownBy(() -> node.delete("sums")).hasMessage("the group sums runs: close it first");
-        assertThatThrownBy(() -> node.delete("..")).hasMessageContaining("lower-case letters");
+        assertThatThrownBy(() -> node.deleteLocalData("sums")).hasMessage("the group sums runs: close it first");
+        assertThatThrownBy(() -> node.deleteLocalData("..")).hasMessageContaining("lower-case letters");
         sums.close();
         sums = node.group("sums", Set.of("A"), new Registers());
         assertThat(add(sums, 4)).isEqualTo(7);
         sums.close();
 
-        node.delete("sums");
+        node.deleteLocalData("sums");
 
         assertThat(node.groups()).isEmpty();
         assertThat(directory.resolve("A/groups/sums")).doesNotExist();

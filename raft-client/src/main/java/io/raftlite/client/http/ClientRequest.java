@@ -2,6 +2,7 @@ package io.raftlite.client.http;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.ConditionWait;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.ClusterResponse;
@@ -198,6 +199,16 @@ public record ClientRequest(
     /** Creates a query for any state machine; {@code parameters} has its options. */
     public static ClientRequest query(ByteBuffer query, String parameters) {
         return new ClientRequest(MACHINE_READ + parameters, Optional.of(RequestContent.frame(query)), false);
+    }
+
+    /** Creates a query that the node delays until the state has changed after an index. */
+    public static ClientRequest blockingQuery(ByteBuffer query, long index, Duration wait) {
+        return new ClientRequest(MACHINE_READ + ConditionWait.parameters(index, wait), single(query).content, false);
+    }
+
+    /** Asks for the version of the commands that every member knows. */
+    public static ClientRequest commonVersion() {
+        return get(MACHINE + "version");
     }
 
     /** Combines requests for the same path, and for one cluster, into a batch. */

@@ -281,6 +281,28 @@ public final class HttpCaller implements AutoCloseable {
         return result;
     }
 
+    /** Sends a long poll on a thread of its own. Canceling the future closes the connection. */
+    public CompletableFuture<NodeResponse> poll(URI node, ClientRequest clientRequest, Duration callTimeout) {
+        Call call = prepare(request(node, clientRequest.pathAndQuery()), clientRequest, callTimeout);
+        CompletableFuture<NodeResponse> result = new CompletableFuture<>();
+        var unused = result.whenComplete((response, failure) -> {
+            if (result.isCancelled()) {
+                call.cancel();
+            }
+        });
+        execute(() -> {
+            try {
+                if (isClosed()) {
+                    call.cancel();
+                }
+                result.complete(read(node, clientRequest, call.execute()));
+            } catch (IOException cause) {
+                result.completeExceptionally(failure(call, cause));
+            }
+        });
+        return result;
+    }
+
     private static Progress progress(Call call) {
         return Objects.requireNonNull(call.request().tag(Progress.class));
     }

@@ -62,7 +62,8 @@ public record NodeResponse(
             "lines",
             "level",
             "groups",
-            "done");
+            "done",
+            "commonVersion");
 
     /** An RFC 9457 problem document. {@code leader} is the address of the leader, if the response has it. */
     public record Problem(

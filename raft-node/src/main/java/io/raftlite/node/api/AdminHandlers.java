@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -175,8 +176,11 @@ public final class AdminHandlers {
     }
 
     CompletableFuture<ApiResponse> register(ApiRequest request) {
-        return gateway.write(request, () -> node.calls()
-                .register(request.sender().rights().client())
+        AccessRights rights = request.sender().rights();
+        // A member opens the session for its program, so no client with a token may use it.
+        return gateway.write(request, () -> (rights.isMember()
+                        ? node.calls().register()
+                        : node.calls().register(rights.client()))
                 .thenApply(
                         applied -> ApiResponse.json(json -> json.name("session").value(applied.index()))));
     }

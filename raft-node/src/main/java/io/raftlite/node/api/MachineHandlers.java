@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 final class MachineHandlers {
     static final String SUBMIT = NodeApi.MACHINE + "/submit";
     static final String READ = NodeApi.MACHINE + "/read";
+    static final String VERSION = NodeApi.MACHINE + "/version";
 
     private final Gateway gateway;
 
@@ -76,9 +77,23 @@ final class MachineHandlers {
     }
 
     CompletableFuture<ApiResponse> read(ApiRequest request) {
-        return request.contentType().equals(CommandFrames.CONTENT_TYPE)
-                ? new MachineBatch(gateway, request).read()
-                : unlessTooLarge(
-                        request.body(), () -> gateway.query(request, request.body(), MachineHandlers::response));
+        if (request.contentType().equals(CommandFrames.CONTENT_TYPE)) {
+            if (request.parameter(Parameter.INDEX).isPresent()) {
+                throw new IllegalArgumentException(
+                        "a batch cannot wait: send a query with ?index= alone, as plain bytes");
+            }
+            return new MachineBatch(gateway, request).read();
+        }
+        return unlessTooLarge(
+                request.body(),
+                () -> BlockingQuery.run(
+                        gateway, request, () -> gateway.query(request, request.body(), MachineHandlers::response)));
+    }
+
+    CompletableFuture<ApiResponse> version(ApiRequest request) {
+        return gateway.read(() -> gateway.node()
+                .fetchCommonVersion()
+                .thenApply(version ->
+                        ApiResponse.json(json -> json.name("commonVersion").value(version))));
     }
 }

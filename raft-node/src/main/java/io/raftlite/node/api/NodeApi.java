@@ -85,7 +85,10 @@ public final class NodeApi implements HttpHandler {
                         MachineHandlers.READ,
                         machine::read,
                         Parameter.CONSISTENCY,
-                        Parameter.MIN_INDEX),
+                        Parameter.MIN_INDEX,
+                        Parameter.INDEX,
+                        Parameter.WAIT),
+                new Route(Permission.READ, "GET", MachineHandlers.VERSION, machine::version),
                 new Route(Permission.READ, "GET", StatusResponse.PATH, blocking(node, request -> status.status())),
                 new Route(Permission.READ, "GET", ClusterResponse.PATH, status::cluster),
                 new Route(

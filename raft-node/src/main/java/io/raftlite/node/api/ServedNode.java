@@ -80,6 +80,12 @@ public interface ServedNode {
     /** Returns what sends commands to the leader, and queries to this node's state machine. */
     Calls calls();
 
+    /** Returns the callers that wait for a change of the state. */
+    StateWaiters waiters();
+
+    /** Asks the members for the version of the commands that all of them know. */
+    CompletableFuture<Integer> fetchCommonVersion();
+
     /** Takes a snapshot of this node's state; the result has its index. */
     CompletableFuture<Applied> takeSnapshot();
 

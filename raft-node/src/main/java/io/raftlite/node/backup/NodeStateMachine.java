@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,11 +31,12 @@ public final class NodeStateMachine implements StateMachine {
     private final RestorableMachine machine;
     private final Map<ByteBuffer, QueryTask> tasks = new ConcurrentHashMap<>();
     private final StateMachine application;
-    private long lastCommand;
+    private volatile long lastCommand;
+    private volatile Runnable changeListener = () -> {};
     private volatile boolean isUsed;
 
     /** @param index the last command that the task may see */
-    private record QueryTask(long index, Runnable task) {}
+    private record QueryTask(long index, LongConsumer task) {}
 
     /**
      * Wraps the application's machine.
@@ -70,6 +72,16 @@ public final class NodeStateMachine implements StateMachine {
         return isUsed;
     }
 
+    /** Returns the index of the last command or snapshot. Other entries do not change the state. Thread-safe. */
+    public long changedIndex() {
+        return lastCommand;
+    }
+
+    /** Sets what the applier runs after each command and snapshot; it must not block. */
+    public void onChange(Runnable listener) {
+        changeListener = listener;
+    }
+
     /** Returns the wrapper that restores backups. */
     public RestorableMachine restorable() {
         return machine;
@@ -85,10 +97,19 @@ public final class NodeStateMachine implements StateMachine {
      * before it. So it may run twice, and never runs if such a command was applied before this call.
      */
     public ByteBuffer taskQuery(long index, Runnable task) {
+        return add(new QueryTask(index, timeMillis -> task.run()));
+    }
+
+    /** Like {@link #taskQuery(Runnable)}, for a task that gets the present log time. */
+    public ByteBuffer timedTaskQuery(LongConsumer task) {
+        return add(new QueryTask(Long.MAX_VALUE, task));
+    }
+
+    private ByteBuffer add(QueryTask task) {
         ByteBuffer taskQuery = StandardCharsets.US_ASCII
                 .encode("\u0000raft-lite:question:" + UUID.randomUUID())
                 .asReadOnlyBuffer();
-        tasks.put(taskQuery, new QueryTask(index, task));
+        tasks.put(taskQuery, task);
         return taskQuery;
     }
 
@@ -114,13 +135,17 @@ public final class NodeStateMachine implements StateMachine {
     @Override
     public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
         if (!tasks.isEmpty()) {
-            tasks.values().stream().filter(pending -> pending.index < index).forEach(this::runBeforeCommand);
+            tasks.values().stream()
+                    .filter(pending -> pending.index < index)
+                    .forEach(pending -> runBeforeCommand(pending, timeMillis));
         }
         lastCommand = index;
         if (!isUsed) {
             isUsed = true;
         }
-        return machine.apply(index, timeMillis, command);
+        ByteBuffer result = machine.apply(index, timeMillis, command);
+        changeListener.run();
+        return result;
     }
 
     @Override
@@ -132,23 +157,23 @@ public final class NodeStateMachine implements StateMachine {
         if (pending == null) {
             return machine.query(timeMillis, query);
         }
-        runIfCurrent(pending);
+        runIfCurrent(pending, timeMillis);
         return ByteBuffer.allocate(0);
     }
 
     /** A state that cannot be captured must not keep the next command from being applied. */
-    private void runBeforeCommand(QueryTask pending) {
+    private void runBeforeCommand(QueryTask pending, long timeMillis) {
         try {
-            runIfCurrent(pending);
+            runIfCurrent(pending, timeMillis);
         } catch (RuntimeException failure) {
             logger.warn("an internal query of the state at index {} failed", pending.index, failure);
         }
     }
 
-    private void runIfCurrent(QueryTask pending) {
+    private void runIfCurrent(QueryTask pending, long timeMillis) {
         machine.requireOwnState();
         if (lastCommand <= pending.index) {
-            pending.task.run();
+            pending.task.accept(timeMillis);
         }
     }
 
@@ -177,5 +202,6 @@ public final class NodeStateMachine implements StateMachine {
         lastCommand = index;
         isUsed = true;
         machine.restore(index, snapshot);
+        changeListener.run();
     }
 }

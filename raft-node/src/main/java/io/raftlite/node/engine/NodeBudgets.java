@@ -12,14 +12,18 @@ import io.raftlite.node.memory.MemoryPlan.Part;
  * @param clients for the requests of clients, and their responses
  * @param results for the results of calls between nodes
  * @param openCalls for the commands and queries that wait for a result
+ * @param waiters for the queries that wait for a change of the state
  */
 public record NodeBudgets(
         MemoryBudgets clients,
         ByteBudget results,
         ByteBudget openCalls,
+        ByteBudget waiters,
         LogCacheBudget caches,
         TokenBucket snapshotWrites,
         TokenBucket snapshotSends) {
+    /** One change may wake all waiters. Their queries must leave space for commands in the queue of the event loop. */
+    private static final long MAX_WAITERS_BYTES = 8 << 20;
 
     /**
      * Creates the budgets of a node.
@@ -32,6 +36,7 @@ public record NodeBudgets(
                 MemoryBudgets.ofHeap(),
                 ByteBudget.withOverdraft(plan.bytes(Part.CALL_RESULTS)),
                 ByteBudget.within(plan.bytes(Part.OPEN_CALLS)),
+                new ByteBudget(Math.min(MAX_WAITERS_BYTES, plan.bytes(Part.WAITERS))),
                 new LogCacheBudget(plan.bytes(Part.LOG_CACHE)),
                 new TokenBucket(rate),
                 new TokenBucket(rate));
@@ -39,6 +44,13 @@ public record NodeBudgets(
 
     /** Returns the budgets of one group, which get only a part of the node's, so that it cannot starve the others. */
     public NodeBudgets part() {
-        return new NodeBudgets(clients.part(), results.part(), openCalls.part(), caches, snapshotWrites, snapshotSends);
+        return new NodeBudgets(
+                clients.part(),
+                results.part(),
+                openCalls.part(),
+                waiters.part(),
+                caches,
+                snapshotWrites,
+                snapshotSends);
     }
 }

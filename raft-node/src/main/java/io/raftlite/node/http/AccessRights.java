@@ -48,9 +48,14 @@ public record AccessRights(String name, List<Rule> rules) {
     }
 
     /** Returns the name of the client; empty if there are no tokens, and for a member, which may act for any client. */
-    @SuppressWarnings("ReferenceEquality") // A token may have the same name and role.
     public String client() {
-        return this == OF_A_MEMBER ? "" : name;
+        return isMember() ? "" : name;
+    }
+
+    /** Returns whether the sender is another node, which has shown its proof. */
+    @SuppressWarnings("ReferenceEquality") // A token may have the same name and role.
+    public boolean isMember() {
+        return this == OF_A_MEMBER;
     }
 
     /** Returns the prefixes of the keys for which a role is allowed; an empty one stands for all keys. */

@@ -248,6 +248,9 @@ public final class ApiDispatcher implements HttpHandler {
         try {
             request = Optional.of(request(exchange, route, body, file));
             response = route.handler().apply(request.get());
+            if (response instanceof LongPoll poll) {
+                response = poll.monitored(exchange);
+            }
         } catch (IllegalArgumentException wrong) {
             response = completedFuture(Problem.ofInvalid(wrong, contextFor(exchange)));
         } catch (RuntimeException bug) {

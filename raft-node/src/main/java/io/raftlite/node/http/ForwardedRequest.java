@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import okhttp3.Call;
 import okhttp3.HttpUrl;
 import okhttp3.MediaType;
@@ -57,6 +58,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int PART_BYTES = 8 << 10;
+    private static final Pattern LONG_POLLS = Pattern.compile("(/groups/[^/]+)?/api/v1/(machine/read|watch)");
 
     private final HttpServerExchange exchange;
     private final String hops;
@@ -117,7 +119,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
         Request request = request(target);
         Call open = client.newCall(request);
         call = open;
-        try (Response response = open.execute()) {
+        try (Response response = execute(open)) {
             hasResponse = true;
             copy(response);
             return response.code() != StatusCodes.SERVICE_UNAVAILABLE;
@@ -130,6 +132,20 @@ final class ForwardedRequest implements TargetMonitor.Request {
                             ? Problem.OUTCOME_UNKNOWN.response(detail, context)
                             : refusal.get());
             return false;
+        }
+    }
+
+    /** Cancels a long poll whose client has left, so that it holds neither a thread here nor a waiter at the target. */
+    private Response execute(Call open) throws IOException {
+        if (!LONG_POLLS.matcher(open.request().url().encodedPath()).matches()) {
+            return open.execute();
+        }
+        DisconnectMonitor monitor = new DisconnectMonitor(exchange, open::cancel);
+        monitor.start();
+        try {
+            return open.execute();
+        } finally {
+            monitor.stop();
         }
     }
 

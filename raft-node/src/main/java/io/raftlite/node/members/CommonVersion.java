@@ -1,11 +1,18 @@
 package io.raftlite.node.members;
 
 import io.raftlite.Status;
+import io.raftlite.common.Timer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the version of the commands that every member of a group knows, at each {@link #refresh}. If a
@@ -16,6 +23,8 @@ import java.util.function.Supplier;
  */
 public final class CommonVersion {
     private static final int FIRST = 1;
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
 
     private record Known(long version, String startId) {
         private static final Known NOTHING = new Known(FIRST, "");
@@ -34,6 +43,11 @@ public final class CommonVersion {
     private final long sinceNanos = System.nanoTime();
     private final Map<String, Known> members = new HashMap<>();
     private volatile int common = FIRST;
+    private volatile boolean hasAwaited;
+
+    // The latest fetch, guarded by this object.
+    private @Nullable CompletableFuture<Integer> fetch;
+    private long fetchNanos;
 
     /** @param own the version that this member knows */
     public CommonVersion(PeerApiClient peers, Supplier<Status> status, int own) {
@@ -51,23 +65,50 @@ public final class CommonVersion {
         return own > FIRST;
     }
 
+    /** Like {@link #get}, but the first call waits for a {@link #fetch}. */
+    public int awaitFirst(Executor background) {
+        if (!hasAwaited && mayRise()) {
+            var unused = Timer.OF_NODES
+                    .within(FIRST_TIMEOUT, fetch(background), FIRST)
+                    .join();
+            hasAwaited = true;
+        }
+        return common;
+    }
+
+    /** Asks each member itself, because the shared report of its process may still be in flight. Callers share a recent result. */
+    public synchronized CompletableFuture<Integer> fetch(Executor background) {
+        if (!mayRise()) {
+            return CompletableFuture.completedFuture(FIRST);
+        }
+        if (fetch == null || (fetch.isDone() && System.nanoTime() - fetchNanos >= FRESH_NANOS)) {
+            fetchNanos = System.nanoTime();
+            fetch = CompletableFuture.supplyAsync(() -> update((member, last) -> peers.tryStatus(member)), background);
+        }
+        return fetch;
+    }
+
     /** Asks the members, and returns the common version; blocks. */
     public int refresh() {
-        Status now = status.get();
-        List<String> others = PeerApiClient.others(now);
-        members.keySet().retainAll(others);
-        long lowest = now.configuration().members().isEmpty() ? FIRST : own;
-        for (String member : others) {
-            Known last = members.getOrDefault(member, Known.NOTHING);
-            Known latest = peers.ofProcess(member, PeerReport.Fact.COMMAND_VERSION, sinceNanos)
-                    .flatMap(process -> ask(member, last, process))
-                    .map(Known::of)
-                    .orElse(last);
-            members.put(member, latest);
-            lowest = Math.min(lowest, latest.version);
+        return update((member, last) -> peers.ofProcess(member, PeerReport.Fact.COMMAND_VERSION, sinceNanos)
+                .flatMap(process -> ask(member, last, process)));
+    }
+
+    private int update(BiFunction<String, Known, Optional<PeerReport>> reports) {
+        synchronized (members) {
+            Status now = status.get();
+            List<String> others = PeerApiClient.others(now);
+            members.keySet().retainAll(others);
+            long lowest = now.configuration().members().isEmpty() ? FIRST : own;
+            for (String member : others) {
+                Known last = members.getOrDefault(member, Known.NOTHING);
+                Known latest = reports.apply(member, last).map(Known::of).orElse(last);
+                members.put(member, latest);
+                lowest = Math.min(lowest, latest.version);
+            }
+            common = (int) lowest;
+            return common;
         }
-        common = (int) lowest;
-        return common;
     }
 
     /** Returns a new report of a member; empty if the last one still holds. */

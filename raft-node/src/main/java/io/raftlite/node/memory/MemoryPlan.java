@@ -63,7 +63,9 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
         /** The writes that only the shared log of the groups has. */
         SHARED_LOG(4),
         /** The events that wait for watchers. */
-        WATCHES(3),
+        WATCHES(2),
+        /** The queries that wait for a change of the state. */
+        WAITERS(1),
         /** The latest changes, for watchers that resume. */
         HISTORY(3);
 

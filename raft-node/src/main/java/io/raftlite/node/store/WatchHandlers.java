@@ -3,13 +3,13 @@ package io.raftlite.node.store;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.EntryId;
-import io.raftlite.common.Durations;
 import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
@@ -37,8 +37,6 @@ final class WatchHandlers {
 
     /** A long poll returns further pages of the history only while its keys and values are shorter than this. */
     private static final int POLL_CHARS = 64 << 10;
-
-    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     private final MembershipView members;
     private final Gateway gateway;
@@ -102,24 +100,23 @@ final class WatchHandlers {
         if (from < history.oldest()) {
             return completedFuture(forgotten(from));
         }
-        Optional<Duration> wait = request.parameter(Parameter.WAIT).map(text -> Durations.parse("wait", text));
+        Optional<Duration> wait = LongPoll.waitOf(request);
         if (wait.isEmpty()) {
             return completedFuture(ServerSentEventStream.response(client -> watches.add(client, scope, from)));
         }
-        Duration timeout = wait.get().compareTo(MAX_WAIT) < 0 ? wait.get() : MAX_WAIT;
         Executor background = gateway.node().background();
+        CompletableFuture<Void> change =
+                Timer.OF_NODES.completeAfter(wait.get(), watches.whenChanged(scope, from), () -> null, background);
         // The read keeps a node that is cut off from reporting that nothing has changed.
-        return Timer.OF_NODES
-                .completeAfter(timeout, watches.whenChanged(scope, from), () -> null, background)
-                .thenCompose(unused -> afterRead(
-                        now -> CompletableFuture.supplyAsync(() -> changes(request, scope, from), background)));
+        return LongPoll.of(
+                request,
+                members,
+                change,
+                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> changes(request, scope, from), background)));
     }
 
     /** Returns the response to a long poll. */
     private ApiResponse changes(ApiRequest request, WatchScope scope, long from) {
-        if (!request.sender().isStillValid().getAsBoolean()) {
-            return Problem.FORBIDDEN.response("the permissions of this client have changed while it waited", members);
-        }
         List<JsonBuilder> changes = new ArrayList<>();
         AtomicInteger chars = new AtomicInteger();
         long last = history.lastIndex();

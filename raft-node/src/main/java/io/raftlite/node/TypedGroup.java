@@ -1,0 +1,88 @@
+package io.raftlite.node;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftlite.RaftException;
+import io.raftlite.common.ConditionWait;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
+import io.raftlite.typed.Codec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Sends commands of a program's own types to one group, and reads from it, whether it runs on this node or on others. Get it from
+ * {@link RaftGroups#typed}. It holds nothing, so it need be neither kept nor closed.
+ *
+ * <p>Each call finds a member, and is retried through changes of leader and moves of the group, as long as {@link
+ * RaftNode#submit(ByteBuffer)}. The futures fail with a {@link RaftException}, as described there: with {@code Rejected} also if the
+ * cluster has no such group, and with {@code NotLeader} if no member can be reached. Commands that are in flight together may be
+ * applied in any order.
+ *
+ * <p>Thread-safe; nothing blocks. Callbacks run on {@link NodeConfig.Builder#callbackExecutor}.
+ *
+ * @param <C> the commands and queries
+ * @param <R> the results
+ */
+public final class TypedGroup<C, R> {
+    private final RoutedGroups groups;
+    private final String name;
+    private final Codec<C> commands;
+    private final Codec<R> results;
+
+    TypedGroup(RoutedGroups groups, String name, Codec<C> commands, Codec<R> results) {
+        this.groups = groups;
+        this.name = name;
+        this.commands = requireNonNull(commands, "commands");
+        this.results = requireNonNull(results, "results");
+    }
+
+    /** Submits a command; it is applied once. */
+    public CompletableFuture<R> submit(C command) {
+        return TypedMachineCalls.of(commands, results, command, groups.of(name)::submit);
+    }
+
+    /**
+     * Submits a command under an idempotency key. If this method gets the key again, at any node, it returns the first result, as
+     * long as the group remembers it. These keys are separate from those of clients and of {@link RaftNode}.
+     *
+     * @throws IllegalArgumentException unless the key has 1 to 128 characters
+     */
+    public CompletableFuture<R> submit(C command, String idempotencyKey) {
+        Origin.Keyed key = new Origin.Keyed(idempotencyKey);
+        return TypedMachineCalls.of(
+                commands, results, command, bytes -> groups.of(name).submit(bytes, key));
+    }
+
+    /** Sends a linearizable query. */
+    public CompletableFuture<R> read(C query) {
+        return TypedMachineCalls.of(commands, results, query, groups.of(name)::read);
+    }
+
+    /**
+     * Waits until the result of a query meets a condition, like {@link RaftNode#awaitState(ByteBuffer, Predicate, Duration)}. If its
+     * member stops, moves or is cut off, the wait continues at another one.
+     */
+    public CompletableFuture<R> awaitState(C query, Predicate<? super R> condition, Duration timeout) {
+        requireNonNull(condition, "condition");
+        requireNonNull(timeout, "timeout");
+        ByteBuffer bytes;
+        try {
+            bytes = commands.encode(query);
+        } catch (IllegalArgumentException wrong) {
+            return CompletableFuture.failedFuture(new RaftException.Rejected(String.valueOf(wrong.getMessage())));
+        }
+        Function<Applied, R> decoder = applied -> TypedMachineCalls.result(results, applied);
+        CompletableFuture<Applied> wait =
+                groups.of(name).await(bytes, applied -> StateReads.test(condition, decoder.apply(applied)), timeout);
+        return ConditionWait.canceling(wait, TypedMachineCalls.of(wait, decoder));
+    }
+
+    /** Returns the version of the commands that every member of the group knows, like {@link RaftNode#fetchCommonVersion}. */
+    public CompletableFuture<Integer> commonVersion() {
+        return groups.of(name).commonVersion();
+    }
+}

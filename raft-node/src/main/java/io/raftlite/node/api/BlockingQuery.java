@@ -1,0 +1,48 @@
+package io.raftlite.node.api;
+
+import io.raftlite.EntryId;
+import io.raftlite.RaftException;
+import io.raftlite.common.ConditionWait;
+import io.raftlite.http.ByteBudget;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.LongPoll;
+import io.raftlite.node.http.Parameter;
+import io.raftlite.node.http.Problem;
+import io.raftlite.replica.Consistency;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Delays a query with {@code ?index=} until the state has changed after that index, or {@code ?wait=} is over. */
+final class BlockingQuery {
+    private BlockingQuery() {}
+
+    /** @param query runs the query with the consistency of the request */
+    static CompletableFuture<ApiResponse> run(
+            Gateway gateway, ApiRequest request, Supplier<CompletableFuture<ApiResponse>> query) {
+        long index = request.number(Parameter.INDEX, 0, 0, EntryId.MAX);
+        if (index == 0) {
+            return query.get();
+        }
+        // Wrong parameters are refused before the wait.
+        Consistency consistency = request.consistency();
+        var unusedIndex = request.number(Parameter.MIN_INDEX, 0, 0, EntryId.MAX);
+        Duration wait = LongPoll.waitOf(request).orElse(ConditionWait.HTTP_POLL);
+
+        StateWaiters waiters = gateway.node().waiters();
+        ByteBudget.Share memory;
+        try {
+            memory = waiters.reserve(
+                    request.sender().rights().client(), request.body().remaining());
+        } catch (RaftException refusal) {
+            return CompletableFuture.completedFuture(Problem.response(refusal, gateway.members()));
+        }
+        CompletableFuture<Boolean> change = waiters.changeAfter(index, wait);
+        var unused = change.whenComplete((hasChanged, canceled) -> memory.close());
+        if (consistency != Consistency.STALE && index > gateway.node().status().appliedIndex()) {
+            waiters.releaseIfBeyondLog(change, index);
+        }
+        return LongPoll.of(request, gateway.members(), change, query);
+    }
+}

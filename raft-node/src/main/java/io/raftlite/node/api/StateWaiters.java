@@ -1,0 +1,155 @@
+package io.raftlite.node.api;
+
+import io.raftlite.RaftException;
+import io.raftlite.Status;
+import io.raftlite.common.ConditionWait;
+import io.raftlite.common.Timer;
+import io.raftlite.http.ByteBudget;
+import io.raftlite.node.threads.SerialTask;
+import io.raftlite.replica.Applied;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The callers that wait at this member for its state to change. The applier wakes them, so they need no thread and no message,
+ * and their group can quiesce. Thread-safe.
+ *
+ * <p>A member that is cut off or removed applies nothing, and its waiters would take that for a quiet cluster. So while it has no
+ * leader, it tries one read for all of them, and releases them if that fails. An ordinary election releases nobody.
+ */
+public final class StateWaiters {
+    /** The heap of a waiter without its query: futures, callbacks and a timer. */
+    private static final int WAITER_BYTES = 1 << 10;
+
+    private final ServedNode node;
+    private final ByteBudget memory;
+    private final LongSupplier changedIndex;
+    private final Supplier<CompletableFuture<Applied>> readBarrier;
+    private final SerialTask release;
+    private final AtomicBoolean isProbing = new AtomicBoolean();
+
+    /** The index after which each waiter expects a change. */
+    private final Map<CompletableFuture<Boolean>, Long> waiting = Collections.synchronizedMap(new LinkedHashMap<>());
+
+    /**
+     * @param changedIndex returns the index of the last command or snapshot that the state machine got
+     * @param readBarrier begins a linearizable read
+     */
+    public StateWaiters(
+            ServedNode node,
+            ByteBudget memory,
+            LongSupplier changedIndex,
+            Supplier<CompletableFuture<Applied>> readBarrier) {
+        this.node = node;
+        this.memory = memory;
+        this.changedIndex = changedIndex;
+        this.readBarrier = readBarrier;
+        this.release = new SerialTask("the release of waiters", node.background(), this::releaseDue);
+        node.everySecond("the check of waiters", () -> !waiting.isEmpty() && mayBeCutOff(), this::probe);
+        node.onceServed(release::wake);
+    }
+
+    /** Takes the memory of one waiter of this group; see {@link #reserve(ByteBudget.Share, int)}. */
+    public ByteBudget.Share reserve(String client, int queryBytes) {
+        return reserve(memory.open(client), queryBytes);
+    }
+
+    /**
+     * Takes the memory of one waiter, until the returned share is closed.
+     *
+     * @throws RaftException if the query is too large, or the node, the group or the client has too many waiters
+     */
+    public static ByteBudget.Share reserve(ByteBudget.Share share, int queryBytes) {
+        if (queryBytes > ConditionWait.MAX_QUERY_BYTES) {
+            throw new RaftException.Rejected(
+                    RaftException.Rejected.Reason.TOO_LARGE, ConditionWait.tooLarge(queryBytes));
+        }
+        if (!share.take((long) WAITER_BYTES + queryBytes)) {
+            throw new RaftException.Overloaded(
+                    "too many queries wait at this node; try another node, or give this one a larger heap");
+        }
+        return share;
+    }
+
+    /**
+     * Completes with true once the state may have changed after an index. Completes with false after {@code wait}, or if this member
+     * stops or is cut off: only a linearizable read can then show that nothing has changed. Never fails, and may be canceled.
+     */
+    public CompletableFuture<Boolean> changeAfter(long index, Duration wait) {
+        CompletableFuture<Boolean> change = new CompletableFuture<>();
+        waiting.put(change, index);
+        var unused = change.whenComplete((hasChanged, canceled) -> waiting.remove(change));
+        // The waiter is added first, so a concurrent change is seen either here or by onChange.
+        if (changedIndex.getAsLong() > index || node.isStopping()) {
+            change.complete(!node.isStopping());
+            return change;
+        }
+        return Timer.OF_NODES.completeAfter(wait, change, () -> false, node.background());
+    }
+
+    /** Releases a waiter unless this member merely lags: an index of a replaced cluster may never be reached. */
+    public void releaseIfBeyondLog(CompletableFuture<Boolean> change, long index) {
+        var unused = readBarrier.get().whenComplete((now, failure) -> {
+            if (failure != null || now.index() < index) {
+                change.complete(false);
+            }
+        });
+    }
+
+    /** Wakes the waiters on another thread. The applier calls it after it has raised the changed index. */
+    public void onChange() {
+        if (!waiting.isEmpty()) {
+            release.wake();
+        }
+    }
+
+    /** Returns the number of waiters. */
+    public int count() {
+        return waiting.size();
+    }
+
+    private void releaseDue() {
+        boolean isStopping = node.isStopping();
+        releaseBelow(isStopping ? Long.MAX_VALUE : changedIndex.getAsLong(), !isStopping);
+    }
+
+    private void releaseBelow(long index, boolean hasChanged) {
+        List<CompletableFuture<Boolean>> due = new ArrayList<>();
+        waiting.forEach((change, after) -> {
+            if (after < index) {
+                due.add(change);
+            }
+        });
+        due.forEach(change -> change.complete(hasChanged));
+    }
+
+    private boolean mayBeCutOff() {
+        Status status = node.status();
+        return status.leader().isNone()
+                || status.configuration().member(status.self()).isEmpty();
+    }
+
+    private void probe() {
+        if (isProbing.getAndSet(true)) {
+            return;
+        }
+        var unused = readBarrier
+                .get()
+                .whenCompleteAsync(
+                        (confirmed, failure) -> {
+                            isProbing.set(false);
+                            if (failure != null) {
+                                releaseBelow(Long.MAX_VALUE, false);
+                            }
+                        },
+                        node.background());
+    }
+}

@@ -1,0 +1,159 @@
+package io.raftlite.node.routing;
+
+import com.google.gson.JsonObject;
+import io.raftlite.NodeId;
+import io.raftlite.RaftException;
+import io.raftlite.RaftException.Rejected;
+import io.raftlite.common.ConditionWait;
+import io.raftlite.common.Durations;
+import io.raftlite.http.PlainHttp;
+import io.raftlite.node.calls.Call;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.JsonTree;
+import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.routing.RoutingClient.Received;
+import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.SessionWindow;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
+import io.undertow.util.StatusCodes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import okhttp3.Request;
+
+/**
+ * The member of a group at another node. It is called through the routes for clients, which nodes of release 1.2 have too.
+ *
+ * @param address that of the group at its node
+ */
+record RemoteTarget(Supplier<RoutingClient> client, String address) implements Target {
+    private static final String SUBMIT = "/api/v1/machine/submit";
+    private static final String READ = "/api/v1/machine/read";
+
+    @Override
+    public CompletableFuture<Session> register() {
+        return client.get()
+                .send(post("/api/v1/sessions", ByteBuffer.allocate(0)))
+                .thenApply(response -> new Session(
+                        json(body(response)).get("session").getAsLong(),
+                        response.header(ResponseContext.INCARNATION_HEADER)));
+    }
+
+    @Override
+    public CompletableFuture<List<CompletableFuture<Applied>>> submit(Session session, List<Call.Submit> commands) {
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        for (Call.Submit command : commands) {
+            Origin.InSession origin = session.origin(command);
+            frames.writeBytes(CommandFrames.inSession(
+                    CommandFrames.command(command.command()),
+                    new SessionWindow.Position(origin.session(), origin.sequence(), origin.seen())));
+        }
+        Request.Builder request = post(SUBMIT, ByteBuffer.wrap(frames.toByteArray()))
+                .header("Content-Type", CommandFrames.CONTENT_TYPE)
+                .header(ResponseContext.INCARNATION_HEADER, session.incarnation());
+        return client.get().send(request).thenApply(response -> {
+            List<ByteBuffer> results = CommandFrames.split(body(response));
+            session.confirm(response.header(ResponseContext.INCARNATION_HEADER));
+            return results.stream().map(this::result).toList();
+        });
+    }
+
+    private CompletableFuture<Applied> result(ByteBuffer frame) {
+        CommandFrames.Result result = CommandFrames.readResult(frame);
+        return result instanceof CommandFrames.Done done
+                ? CompletableFuture.completedFuture(
+                        new Applied(done.bytes(), done.index(), done.term(), done.replayed()))
+                : CompletableFuture.failedFuture(reason(json(((CommandFrames.Failed) result).document())));
+    }
+
+    @Override
+    public CompletableFuture<Applied> submit(ByteBuffer command, Origin.Keyed key) {
+        return client.get()
+                .send(post(SUBMIT, command).header(ApiRequest.IDEMPOTENCY_KEY, key.key()))
+                .thenApply(this::applied);
+    }
+
+    @Override
+    public CompletableFuture<Applied> read(ByteBuffer query) {
+        return client.get().send(post(READ, query)).thenApply(this::applied);
+    }
+
+    @Override
+    public CompletableFuture<Applied> poll(ByteBuffer query, long index, Duration left) {
+        Duration wait = Durations.min(left, ConditionWait.HTTP_POLL);
+        CompletableFuture<Received> poll =
+                client.get().poll(post(READ + ConditionWait.parameters(index, wait), query), wait);
+        return ConditionWait.canceling(poll, poll.thenApply(this::applied));
+    }
+
+    /** A node of release 1.2 lacks the route, and the first version is always safe. */
+    @Override
+    public CompletableFuture<Integer> commonVersion() {
+        return client.get()
+                .send(client.get().request(address + "/api/v1/machine/version"))
+                .thenApply(response -> response.status() == Problem.NO_SUCH_PATH.status()
+                        ? 1
+                        : json(body(response)).get("commonVersion").getAsInt());
+    }
+
+    private Request.Builder post(String path, ByteBuffer body) {
+        return client.get().request(address + path).post(PlainHttp.once(body));
+    }
+
+    private Applied applied(Received response) {
+        return new Applied(
+                body(response),
+                Long.parseLong(response.header(ApiResponse.INDEX)),
+                Long.parseLong(response.header(ApiResponse.TERM)),
+                response.header(ApiResponse.REPLAYED).equals("true"));
+    }
+
+    /** Returns the body of a success, and throws the reason of any other response. */
+    private ByteBuffer body(Received response) {
+        if (response.status() == StatusCodes.OK) {
+            return response.body();
+        }
+        JsonObject problem = json(response.body());
+        if (text(problem, "code").equals(Problem.NO_GROUP.code())) {
+            throw new NotServedException(List.of("absent", "unlisted").contains(text(problem, "presence")));
+        }
+        throw reason(problem);
+    }
+
+    /** Returns the exception that {@link Problem#of} has turned into this document. */
+    private RaftException reason(JsonObject problem) {
+        String detail = text(problem, "detail");
+        return switch (text(problem, "code")) {
+            case "not-leader", "no-leader", "node-stopping" -> new RaftException.NotLeader(NodeId.NONE);
+            case "overloaded", "disk-full", "memory-full" -> new RaftException.Overloaded(detail);
+            case "invalid-command" -> new Rejected(detail);
+            case "too-large" -> new Rejected(Rejected.Reason.TOO_LARGE, detail);
+            case "conflict" -> new Rejected(Rejected.Reason.CONFLICT, detail);
+            case "already-seen" -> new Rejected(Rejected.Reason.ALREADY_SEEN, detail);
+            case "session-expired", "cluster-replaced" -> new Rejected(Rejected.Reason.SESSION_EXPIRED, detail);
+            case "restored" -> Rejected.beforeRestore(detail);
+            case "no-such-path" -> RoutingContext.refusalOfStore();
+            case "unauthorized" ->
+                new Rejected(address + " does not take this node for a member; give all nodes the same file of tokens");
+            default ->
+                text(problem, "outcome").equals(Problem.Outcome.NOT_APPLIED.toString())
+                        ? new Rejected(address + ": " + detail)
+                        : new RaftException.OutcomeUnknown(address + ": " + detail);
+        };
+    }
+
+    private static JsonObject json(ByteBuffer body) {
+        return JsonTree.object(StandardCharsets.UTF_8.decode(body).toString());
+    }
+
+    private static String text(JsonObject json, String field) {
+        return json.has(field) ? json.get(field).getAsString() : "";
+    }
+}

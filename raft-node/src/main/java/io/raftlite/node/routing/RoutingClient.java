@@ -1,0 +1,141 @@
+package io.raftlite.node.routing;
+
+import io.raftlite.RaftException;
+import io.raftlite.common.Timer;
+import io.raftlite.http.ByteBudget;
+import io.raftlite.http.PlainHttp;
+import io.raftlite.http.Security;
+import io.raftlite.node.access.TokenFile;
+import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.protocol.Forwarding;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.Headers;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+
+/** Sends requests to the HTTP API of other nodes, with this node's certificate and its proof of membership. Thread-safe. */
+public final class RoutingClient implements AutoCloseable {
+    /** Each request takes a thread and a connection. Further ones wait, until their timeout. */
+    private static final int MAX_REQUESTS = 128;
+
+    /** Long polls have a limit of their own, so that they delay no command. */
+    private static final int MAX_POLLS = 1_024;
+
+    /** The buffers of the connection of a long poll. */
+    private static final int POLL_BYTES = 16 << 10;
+
+    /** A response that was read completely. */
+    record Received(int status, Headers headers, ByteBuffer body) {
+        String header(String name) {
+            return Objects.requireNonNullElse(headers.get(name), "");
+        }
+    }
+
+    private final OkHttpClient requests;
+    private final OkHttpClient polls;
+    private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
+    private final Optional<TokenFile> tokens;
+    private final Duration timeout;
+    private final ByteBudget results;
+    private final ByteBudget waiters;
+
+    /** @param timeout how long one node may take before another one is asked */
+    public RoutingClient(
+            Security security, Optional<TokenFile> tokens, Duration timeout, ByteBudget results, ByteBudget waiters) {
+        this.tokens = tokens;
+        this.timeout = timeout;
+        this.results = results;
+        this.waiters = waiters;
+        this.requests = security.client()
+                .connectTimeout(timeout.dividedBy(2))
+                .readTimeout(Duration.ZERO)
+                .dispatcher(PlainHttp.dispatcher("raft-route", MAX_REQUESTS))
+                .addNetworkInterceptor(chain -> {
+                    Objects.requireNonNull(chain.request().tag(AtomicBoolean.class))
+                            .set(true);
+                    return chain.proceed(chain.request());
+                })
+                .build();
+        this.polls = requests.newBuilder()
+                .dispatcher(PlainHttp.dispatcher("raft-route-poll", MAX_POLLS))
+                .build();
+    }
+
+    /** Starts a request that a node without the group refuses: it could not forward the proof. */
+    Request.Builder request(String url) {
+        return PeerApiClient.request(tokens.map(TokenFile::proof), url).header(Forwarding.HOPS_HEADER, "false");
+    }
+
+    CompletableFuture<Received> send(Request.Builder request) {
+        return send(requests, request, timeout);
+    }
+
+    /** Sends a long poll. Canceling the future closes its connection. */
+    CompletableFuture<Received> poll(Request.Builder request, Duration wait) {
+        ByteBudget.Share memory = waiters.open();
+        if (!memory.take(POLL_BYTES) || !pollSlots.tryAcquire()) {
+            memory.close();
+            return CompletableFuture.failedFuture(new RaftException.Overloaded("too many queries wait at other nodes"));
+        }
+        CompletableFuture<Received> response = send(polls, request, timeout.plus(wait));
+        var unused = response.whenComplete((received, failure) -> {
+            memory.close();
+            pollSlots.release();
+        });
+        return response;
+    }
+
+    private CompletableFuture<Received> send(OkHttpClient client, Request.Builder request, Duration limit) {
+        AtomicBoolean isSent = new AtomicBoolean();
+        Call call = client.newCall(request.tag(AtomicBoolean.class, isSent).build());
+        CompletableFuture<Received> result = new CompletableFuture<>();
+        // OkHttp's own timeout would not count the time in its queue.
+        Future<?> expiry = Timer.OF_NODES.schedule(limit, call::cancel);
+        var unused = result.whenComplete((received, failure) -> {
+            expiry.cancel(false);
+            if (result.isCancelled()) {
+                call.cancel();
+            }
+        });
+        call.enqueue(new Callback() {
+            @Override
+            public void onFailure(Call failed, IOException cause) {
+                result.completeExceptionally(
+                        isSent.get()
+                                ? new RaftException.OutcomeUnknown(
+                                        call.request().url() + " did not respond: " + cause.getMessage())
+                                : new NotServedException(false));
+            }
+
+            @Override
+            public void onResponse(Call completed, Response response) {
+                try (response;
+                        ByteBudget.Share memory = results.open()) {
+                    result.complete(new Received(
+                            response.code(), response.headers(), ByteBuffer.wrap(PlainHttp.read(response, memory))));
+                } catch (IOException cause) {
+                    onFailure(call, cause);
+                }
+            }
+        });
+        return result;
+    }
+
+    /** Cancels the requests in flight. */
+    @Override
+    public void close() {
+        PlainHttp.close(requests);
+        PlainHttp.close(polls);
+    }
+}
