@@ -4,6 +4,8 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
+import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -26,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +43,12 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  *
  * <pre>{@code
  * @RegisterExtension
- * final GroupsExtension cluster = new GroupsExtension(3, node -> node.kind("bank", name -> new Bank()));
+ * final GroupsExtension cluster = new GroupsExtension(3).kind("bank", name -> new Bank());
  *
  * cluster.create("north", "bank", "A", "B");
  * }</pre>
  *
- * <p>The failure of a test gets a suppressed exception for each group that has halted.
+ * <p>The failure of a test gets a suppressed exception for each group that has halted, or whose {@link #kind} could not start.
  */
 public final class GroupsExtension implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
     private static final int MAX_NODES = 26;
@@ -62,7 +65,14 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
 
     private final Consumer<RaftGroups.Builder> settings;
     private final Map<String, RaftGroups> nodes = new ConcurrentHashMap<>();
+    private final Map<String, Function<String, ? extends StateMachine>> kinds = new TreeMap<>();
+    private final Map<Member, Throwable> failedStarts = new ConcurrentHashMap<>();
     private @Nullable Path directory;
+
+    /** Reserves the ports of the nodes. */
+    public GroupsExtension(int count) {
+        this(count, node -> {});
+    }
 
     /**
      * Reserves the ports of the nodes.
@@ -79,6 +89,15 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
         }
     }
 
+    /**
+     * Registers a {@linkplain RaftGroups.Builder#kind kind} at every node, before the test. A {@link DurableStateMachine} is first
+     * opened and closed in an empty directory, so that a failure of that can be reported.
+     */
+    public GroupsExtension kind(String kind, Function<String, ? extends StateMachine> factory) {
+        kinds.put(kind, factory);
+        return this;
+    }
+
     @Override
     public void beforeEach(ExtensionContext context) throws NodeException {
         Path root = createDirectory();
@@ -91,6 +110,7 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
                             .electionTimeout(Duration.ofMillis(300))
                             .build())
                     .stores();
+            kinds.forEach((kind, factory) -> node.kind(kind, group -> machine(factory, new Member(id, group), root)));
             settings.accept(node);
             nodes.put(id, node.start());
         }
@@ -104,11 +124,27 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
         }
     }
 
+    /** Creates a machine, and records a failure, which the node only logs before it tries again. */
+    private StateMachine machine(Function<String, ? extends StateMachine> factory, Member member, Path root) {
+        try {
+            StateMachine machine = Objects.requireNonNull(factory.apply(member.group), "the factory returned null");
+            if (machine instanceof DurableStateMachine database) {
+                database.open(Files.createTempDirectory(root, "trial-"));
+                database.close();
+            }
+            failedStarts.remove(member);
+            return machine;
+        } catch (Exception | LinkageError failure) {
+            failedStarts.put(member, failure);
+            throw new IllegalStateException(failure);
+        }
+    }
+
     /**
      * Creates a group, and waits until it has elected a leader.
      *
      * @param on the ids of its nodes; none for all nodes
-     * @throws IllegalStateException with the cause, as soon as the group halts; or after a minute
+     * @throws IllegalStateException with the cause, as soon as the group halts or its {@link #kind} cannot start; or after a minute
      * @throws CompletionException if the cluster refuses the group
      */
     public void create(String name, String kind, String... on) {
@@ -143,7 +179,7 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
     }
 
     private List<IllegalStateException> failures(Predicate<String> isWanted) {
-        Map<Member, Throwable> causes = new HashMap<>();
+        Map<Member, Throwable> causes = new HashMap<>(failedStarts);
         nodes.forEach((id, node) -> node.groups().forEach((name, group) -> {
             try {
                 group.stopped().getNow(null);
@@ -171,6 +207,7 @@ public final class GroupsExtension implements BeforeEachCallback, AfterEachCallb
     public void afterEach(ExtensionContext context) {
         nodes.values().parallelStream().forEach(RaftGroups::close);
         nodes.clear();
+        failedStarts.clear();
         if (directory != null) {
             delete(directory);
             directory = null;

@@ -190,7 +190,7 @@ final class ImportRulesTest {
             .that()
             .resideInAPackage(TESTING)
             .should()
-            .onlyDependOnClassesThat(areNotOursExcept(TESTING, NODE, STORE, CLIENT));
+            .onlyDependOnClassesThat(areNotOursExcept(TESTING, NODE, STORE, CLIENT, REPLICA));
 
     @ArchTest
     static final ArchRule the_key_value_machine_is_written_against_the_public_replica_alone =

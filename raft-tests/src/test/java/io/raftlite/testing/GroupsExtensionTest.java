@@ -7,6 +7,8 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.node.RaftNode;
 import io.raftlite.sim.SqliteVisibilityQueue;
 import io.raftlite.sim.VisibilityQueue;
+import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,20 +21,26 @@ class GroupsExtensionTest {
     private final CompletableFuture<Void> expired = new CompletableFuture<>();
 
     @RegisterExtension
-    final GroupsExtension cluster = new GroupsExtension(
-            3,
-            node -> node.kind("queue", name -> new SqliteVisibilityQueue() {
-                @Override
-                protected Long apply(Command command) {
-                    if (name.equals("halting")) {
-                        throw new IllegalStateException("no such table");
-                    }
-                    if (!(command instanceof Add || command instanceof Receive)) {
-                        expired.complete(null);
-                    }
-                    return super.apply(command);
-                }
-            }));
+    final GroupsExtension cluster = new GroupsExtension(3).kind("queue", name -> new SqliteVisibilityQueue() {
+        @Override
+        public void open(Path directory) throws SQLException {
+            if (name.equals("unopened")) {
+                throw new SQLException("no such driver");
+            }
+            super.open(directory);
+        }
+
+        @Override
+        protected Long apply(Command command) {
+            if (name.equals("halting")) {
+                throw new IllegalStateException("no such table");
+            }
+            if (!(command instanceof Add || command instanceof Receive)) {
+                expired.complete(null);
+            }
+            return super.apply(command);
+        }
+    });
 
     @Test
     void each_group_keeps_its_own_keys_when_one_moves_and_a_node_stops() {
@@ -63,6 +71,13 @@ class GroupsExtensionTest {
         group.submit(codecs.commands().encode(new VisibilityQueue.Receive(10))).join();
 
         assertThat(expired).succeedsWithin(WAIT);
+    }
+
+    @Test
+    void create_fails_with_the_cause_if_a_database_cannot_be_opened() {
+        assertThatThrownBy(() -> cluster.create("unopened", "queue"))
+                .hasMessageContaining("the group unopened has failed at ")
+                .hasRootCauseMessage("no such driver");
     }
 
     @Test
