@@ -65,6 +65,7 @@ final class BlockingQueries {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // The set compares its futures by identity.
     private CompletableFuture<NodeResponse> begin(
             ByteBuffer query, Predicate<NodeResponse> condition, Duration timeout) {
         if (query.remaining() > ConditionWait.MAX_QUERY_BYTES) {
