@@ -109,16 +109,13 @@ final class BenchmarkCluster implements AutoCloseable {
 
     /** @param listenPort the port to bind; it differs from the advertised one if a proxy listens there */
     void start(String id, int listenPort) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> command = javaCommand(
                 "-Xmx128m",
                 "-Djava.io.tmpdir=" + directory.toAbsolutePath(),
-                "-cp",
-                System.getProperty("java.class.path"),
                 BenchmarkCluster.class.getName(),
                 machine.name(),
                 id,
-                String.valueOf(listenPort)));
+                String.valueOf(listenPort));
         ports.values().forEach(port -> command.add(String.valueOf(port)));
         Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -129,6 +126,14 @@ final class BenchmarkCluster implements AutoCloseable {
         Thread reader = new Thread(() -> readOutput(id, member));
         reader.setDaemon(true);
         reader.start();
+    }
+
+    /** Returns a mutable command that runs this Java with this class path. */
+    static List<String> javaCommand(String... arguments) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     private static void readOutput(String id, Member member) {
@@ -169,7 +174,7 @@ final class BenchmarkCluster implements AutoCloseable {
         delete(directory.resolve("data").resolve(id));
     }
 
-    private static void delete(Path tree) throws IOException {
+    static void delete(Path tree) throws IOException {
         try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
