@@ -63,6 +63,10 @@ final class ClientFutures {
                 throw closed();
             }
             var unused = request.get().whenComplete((response, failure) -> {
+                if (failure instanceof CancellationException && result.isDone()) {
+                    // The program has ended its own wait, which is no failure to measure.
+                    return;
+                }
                 Supplier<T> value = () -> failure == null ? done.apply(response) : no.apply(requireNo(failure));
                 execute(() -> complete(result, value, begun));
             });

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,7 @@ class TypedGroupTest {
     }
 
     private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final Map<String, Path> tokenFiles = new TreeMap<>();
 
     /** Reaches only the node C. */
     private RaftClient client;
@@ -112,9 +114,10 @@ class TypedGroupTest {
                     Optional.empty(),
                     false,
                     false);
+            tokenFiles.put(id, Files.copy(tokens, directory.resolve(id + ".tokens")));
             NodeConfig config = NodeConfig.builder("shop", id, members)
                     .tls(tls)
-                    .tokens(tokens)
+                    .tokens(tokenFiles.get(id))
                     .retryTimeout(Duration.ofSeconds(50))
                     .data(directory.resolve(id))
                     .build();
@@ -224,6 +227,24 @@ class TypedGroupTest {
         done(at("B", "again").submit(1L));
 
         assertThat(done(at("C", "again").submit(1L))).isEqualTo(3);
+    }
+
+    @Test
+    void a_node_that_gets_a_new_token_first_still_calls_the_others() throws Exception {
+        String line =
+                TokenLine.of(new AccessRights("new", TokenRole.READ, ""), TokenLine.newToken(), Optional.empty())
+                                .text() + "\n";
+        create("rotated", "counter", "A");
+        Files.writeString(tokenFiles.get("C"), line, StandardOpenOption.APPEND);
+        try {
+            // The node C reads its file again at one of these calls.
+            for (long sum = 1; sum <= 50; sum++) {
+                assertThat(done(at("C", "rotated").submit(1L))).isEqualTo(sum);
+            }
+        } finally {
+            Files.writeString(tokenFiles.get("A"), line, StandardOpenOption.APPEND);
+            Files.writeString(tokenFiles.get("B"), line, StandardOpenOption.APPEND);
+        }
     }
 
     @Test

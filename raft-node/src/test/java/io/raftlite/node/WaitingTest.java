@@ -13,6 +13,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.replica.Applied;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -99,10 +101,14 @@ class WaitingTest {
     }
 
     private Socket query(RaftNode node, String parameters) throws IOException {
+        return post(node, "/api/v1/machine/read?" + parameters);
+    }
+
+    private Socket post(RaftNode node, String target) throws IOException {
         Socket socket = closing(new Socket("localhost", node.config().port()));
         socket.setSoTimeout(50_000);
         socket.getOutputStream()
-                .write(("POST /api/v1/machine/read?" + parameters
+                .write(("POST " + target
                                 + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
                         .getBytes(StandardCharsets.UTF_8));
         return socket;
@@ -204,6 +210,55 @@ class WaitingTest {
 
         awaitWaiters(node, 0);
         assertThat(done(awaitSum(node, 0)).result().getLong()).isZero();
+    }
+
+    @Test
+    void waiters_leave_connections_for_other_requests() throws Exception {
+        RaftNode node = alone(new Sum());
+        ConnectionLimit connections = ConnectionLimit.ofProcess();
+        ByteBudget.Share others = closing(connections.waitSlots().open());
+        others.charge(connections.limit() / 2);
+
+        assertThat(response(query(node, "index=1&wait=10ms")))
+                .startsWith("HTTP/1.1 503")
+                .contains("overloaded");
+        assertThat(response(query(node, "index=0"))).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void forwarded_waiters_leave_slots_for_other_requests() throws Exception {
+        RaftNode node = alone(new Sum());
+        String path = "/api/v1/forward/localhost:" + node.config().port() + "/api/v1/machine/read";
+        long index = done(node.read(QUERY)).index();
+        Socket last;
+        do {
+            int before = node.served().waiters().count();
+            Socket next = post(node, path + "?wait=1m&index=" + index);
+            await().atMost(LIMIT)
+                    .pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> node.served().waiters().count() > before
+                            || next.getInputStream().available() > 0);
+            last = next;
+        } while (last.getInputStream().available() == 0);
+        assertThat(response(last)).contains("not-forwarded");
+
+        assertThat(response(post(node, path))).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void a_canceled_wait_is_not_measured_as_a_failure() throws Exception {
+        RaftNode node = alone(new Sum());
+        List<String> outcomes = new CopyOnWriteArrayList<>();
+        RaftClient client = closing(RaftClient.builder()
+                .endpoints(List.of(node.config().advertise()))
+                .executor(Runnable::run)
+                .onCall((took, outcome) -> outcomes.add(outcome))
+                .build());
+
+        client.awaitState(QUERY, found -> false, FOREVER).cancel(false);
+
+        assertThat(outcomes).isEmpty();
     }
 
     @Test

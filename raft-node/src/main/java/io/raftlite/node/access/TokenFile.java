@@ -138,6 +138,11 @@ public final class TokenFile {
         return table.proof();
     }
 
+    /** Returns the proof before the last change of the file, for a member that has not got that change yet. */
+    public String previousProof() {
+        return previous.proof;
+    }
+
     /** Returns the {@link #proof()} of a file, for callers without a running node; empty if the file cannot be used. */
     public static Optional<String> proof(Path file) {
         try {

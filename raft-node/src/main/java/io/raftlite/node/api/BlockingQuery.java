@@ -6,6 +6,7 @@ import io.raftlite.common.ConditionWait;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
@@ -31,15 +32,24 @@ final class BlockingQuery {
         Duration wait = LongPoll.waitOf(request).orElse(ConditionWait.HTTP_POLL);
 
         StateWaiters waiters = gateway.node().waiters();
+        String client = request.sender().rights().client();
+        ByteBudget.Share slot = ConnectionLimit.ofProcess().waitSlots().open(client);
+        if (!slot.take(1)) {
+            return CompletableFuture.completedFuture(Problem.OVERLOADED.response(
+                    "too many connections wait for a change at this node; try another node", gateway.members()));
+        }
         ByteBudget.Share memory;
         try {
-            memory = waiters.reserve(
-                    request.sender().rights().client(), request.body().remaining());
+            memory = waiters.reserve(client, request.body().remaining());
         } catch (RaftException refusal) {
+            slot.close();
             return CompletableFuture.completedFuture(Problem.response(refusal, gateway.members()));
         }
         CompletableFuture<Boolean> change = waiters.changeAfter(index, wait);
-        var unused = change.whenComplete((hasChanged, canceled) -> memory.close());
+        var unused = change.whenComplete((hasChanged, canceled) -> {
+            memory.close();
+            slot.close();
+        });
         if (consistency != Consistency.STALE && index > gateway.node().status().appliedIndex()) {
             waiters.releaseIfBeyondLog(change, index);
         }

@@ -14,6 +14,11 @@ import java.util.concurrent.CompletableFuture;
 public interface CallContext {
     Status status();
 
+    /** Returns the leader that a call reports at its timeout. With none, a call that was never sent fails with {@code NotLeader}. */
+    default NodeId reportedLeader() {
+        return status().leader();
+    }
+
     /** Completes when the leader differs from {@code known}, or after {@code limit}; never fails. */
     CompletableFuture<Status> awaitLeaderOtherThan(NodeId known, Duration limit);
 

@@ -390,7 +390,7 @@ final class CallQueue implements AutoCloseable {
                     pending.extend(now + timeout.limit.toNanos());
                     // The client decides whether to retry at an overloaded leader.
                     boolean isOver = cause instanceof RaftException.Overloaded || pending.deadlineNanos() - now <= 0;
-                    reason = isOver ? pending.timedOut(true, context.status()) : null;
+                    reason = isOver ? pending.timedOut(true, context.reportedLeader()) : null;
                 }
                 if (reason == null) {
                     failed = attempt.leader;
@@ -458,7 +458,7 @@ final class CallQueue implements AutoCloseable {
                     if (left > 0) {
                         leftNanos = Math.min(leftNanos, left);
                     } else {
-                        RaftException reason = pending.timedOut(end(pending), context.status());
+                        RaftException reason = pending.timedOut(end(pending), context.reportedLeader());
                         completions.add(() -> completer.complete(pending.result(), null, reason));
                     }
                 }

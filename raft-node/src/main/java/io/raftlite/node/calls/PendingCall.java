@@ -3,7 +3,6 @@ package io.raftlite.node.calls;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
-import io.raftlite.Status;
 import io.raftlite.protocol.SessionWindow;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
@@ -162,12 +161,11 @@ final class PendingCall {
      *
      * @param isWaiting whether no attempt is in flight
      */
-    RaftException timedOut(boolean isWaiting, Status status) {
+    RaftException timedOut(boolean isWaiting, NodeId leader) {
         if (!unknownOutcome.isEmpty() || !isWaiting) {
             return new RaftException.OutcomeUnknown(
                     unknownOutcome.isEmpty() ? "the leader has not responded in time" : unknownOutcome);
         }
-        NodeId leader = status.leader();
         return isTried || leader.isNone()
                 ? new RaftException.NotLeader(leader)
                 : new RaftException.Overloaded("the calls before it did not complete in time; nothing was done");

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -55,6 +56,7 @@ public final class ConnectionLimit {
     private final Map<String, Integer> addresses = new ConcurrentHashMap<>();
     private final AtomicBoolean isReported = new AtomicBoolean();
     private final PerClientLimit requests;
+    private volatile ByteBudget waitSlots;
 
     private final long heapBytes;
     private volatile long connectionBytes = MemoryPlan.CONNECTION_BYTES;
@@ -70,6 +72,7 @@ public final class ConnectionLimit {
         this.heapBytes = heapBytes;
         this.limit = limit;
         this.requests = new PerClientLimit(perClient(limit));
+        this.waitSlots = new ByteBudget(perClient(limit));
     }
 
     private static int perClient(int limit) {
@@ -89,6 +92,7 @@ public final class ConnectionLimit {
         connectionBytes = MemoryPlan.TLS_CONNECTION_BYTES;
         limit = (int) Math.min(limit, heapBytes / connectionBytes);
         requests.setLimit(perClient(limit));
+        waitSlots = new ByteBudget(perClient(limit));
     }
 
     private static int openFiles() {
@@ -107,6 +111,14 @@ public final class ConnectionLimit {
     /** Returns how many requests each client has open; it must leave connections for others. */
     PerClientLimit requests() {
         return requests;
+    }
+
+    /**
+     * Returns the budget that counts blocking queries. They get half of the connections, and half of the requests of a client, so
+     * that the commands which they wait for are still accepted.
+     */
+    public ByteBudget waitSlots() {
+        return waitSlots;
     }
 
     /** Returns whether the next client would be refused. */

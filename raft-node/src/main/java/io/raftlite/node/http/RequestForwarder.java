@@ -103,6 +103,9 @@ public final class RequestForwarder implements AutoCloseable {
     private final ByteBudget slots = new ByteBudget(
             Math.min(MAX_REQUESTS, MemoryPlan.ofProcess().bytes(MemoryPlan.Part.RESPONSES) / 3 / REQUEST_BYTES));
 
+    /** Counts blocking queries. They leave half of the slots to other requests, such as the commands that they wait for. */
+    private final ByteBudget waitSlots = new ByteBudget(slots.open().maxBytes() / 2);
+
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
     /** @param certificate returns the {@code Authorization} that identifies a client without one by its certificate */
@@ -242,13 +245,18 @@ public final class RequestForwarder implements AutoCloseable {
         String sender = Requester.of(exchange).rights().client();
         ByteBudget.Share slot = slots.open(sender);
         ByteBudget.Share memory = entry.memory.open(sender);
-        if (!slot.take(1) || !memory.take(REQUEST_BYTES)) {
+        ByteBudget.Share waitSlot = waitSlots.open(sender);
+        if ((isBlockingQuery(targets.get(0).url) && !waitSlot.take(1))
+                || !slot.take(1)
+                || !memory.take(REQUEST_BYTES)) {
+            waitSlot.close();
             slot.close();
             request.refuse(refusal.get());
             return;
         }
         exchange.dispatch(THREADS, () -> {
-            try (slot;
+            try (waitSlot;
+                    slot;
                     memory) {
                 Optional<Target> target = monitor.find(targets, Target::base);
                 if (target.isEmpty()) {
@@ -264,6 +272,11 @@ public final class RequestForwarder implements AutoCloseable {
                 IoUtils.safeClose(exchange.getConnection());
             }
         });
+    }
+
+    private static boolean isBlockingQuery(HttpUrl url) {
+        return url.encodedPath().endsWith("/api/v1/machine/read")
+                && url.queryParameter(Parameter.INDEX.toString()) != null;
     }
 
     /** Returns whether a group runs, or a port responds at all: a node that has halted still reports why. */

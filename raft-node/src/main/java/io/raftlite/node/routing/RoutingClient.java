@@ -5,29 +5,36 @@ import io.raftlite.common.Timer;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
+import io.raftlite.node.access.AuthenticationFilter;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.protocol.Forwarding;
+import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Callback;
+import okhttp3.Dispatcher;
 import okhttp3.Headers;
+import okhttp3.HttpUrl;
+import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
 
 /** Sends requests to the HTTP API of other nodes, with this node's certificate and its proof of membership. Thread-safe. */
 public final class RoutingClient implements AutoCloseable {
-    /** Each request takes a thread and a connection. Further ones wait, until their timeout. */
-    private static final int MAX_REQUESTS = 128;
+    /** The limit for each node, so that a paused node delays no call to another. Each request takes a thread and a connection. */
+    private static final int MAX_REQUESTS = 64;
 
     /** Long polls have a limit of their own, so that they delay no command. */
     private static final int MAX_POLLS = 1_024;
@@ -42,7 +49,9 @@ public final class RoutingClient implements AutoCloseable {
         }
     }
 
-    private final OkHttpClient requests;
+    /** A client for each host and port, with its own queue. All share the threads and connections of {@link #polls}. */
+    private final Map<String, OkHttpClient> requests = new ConcurrentHashMap<>();
+
     private final OkHttpClient polls;
     private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
     private final Optional<TokenFile> tokens;
@@ -57,19 +66,30 @@ public final class RoutingClient implements AutoCloseable {
         this.timeout = timeout;
         this.results = results;
         this.waiters = waiters;
-        this.requests = security.client()
+        this.polls = security.client()
                 .connectTimeout(timeout.dividedBy(2))
                 .readTimeout(Duration.ZERO)
-                .dispatcher(PlainHttp.dispatcher("raft-route", MAX_REQUESTS))
+                .dispatcher(PlainHttp.dispatcher("raft-route", MAX_POLLS))
+                .addInterceptor(this::withEitherProof)
                 .addNetworkInterceptor(chain -> {
                     Objects.requireNonNull(chain.request().tag(AtomicBoolean.class))
                             .set(true);
                     return chain.proceed(chain.request());
                 })
                 .build();
-        this.polls = requests.newBuilder()
-                .dispatcher(PlainHttp.dispatcher("raft-route-poll", MAX_POLLS))
-                .build();
+    }
+
+    /** Repeats a refused request with the previous proof, because this node may get a new file of tokens before the others. */
+    private Response withEitherProof(Interceptor.Chain chain) throws IOException {
+        Response response = chain.proceed(chain.request());
+        if (response.code() != StatusCodes.UNAUTHORIZED || tokens.isEmpty()) {
+            return response;
+        }
+        response.close();
+        return chain.proceed(chain.request()
+                .newBuilder()
+                .header(AuthenticationFilter.MEMBER, tokens.get().previousProof())
+                .build());
     }
 
     /** Starts a request that a node without the group refuses: it could not forward the proof. */
@@ -78,7 +98,16 @@ public final class RoutingClient implements AutoCloseable {
     }
 
     CompletableFuture<Received> send(Request.Builder request) {
-        return send(requests, request, timeout);
+        HttpUrl url = request.build().url();
+        return send(requests.computeIfAbsent(url.host() + ":" + url.port(), node -> withOwnQueue()), request, timeout);
+    }
+
+    /** OkHttp's limit for each host would not separate nodes that differ only in their ports. */
+    private OkHttpClient withOwnQueue() {
+        Dispatcher queue = new Dispatcher(polls.dispatcher().executorService());
+        queue.setMaxRequests(MAX_REQUESTS);
+        queue.setMaxRequestsPerHost(MAX_REQUESTS);
+        return polls.newBuilder().dispatcher(queue).build();
     }
 
     /** Sends a long poll. Canceling the future closes its connection. */
@@ -135,7 +164,7 @@ public final class RoutingClient implements AutoCloseable {
     /** Cancels the requests in flight. */
     @Override
     public void close() {
-        PlainHttp.close(requests);
+        requests.values().forEach(client -> client.dispatcher().cancelAll());
         PlainHttp.close(polls);
     }
 }

@@ -17,7 +17,6 @@ import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,23 +119,24 @@ final class RoutingContext implements CallContext {
         }
         return host.directory().isLocalStore(group)
                 ? CompletableFuture.failedFuture(refusalOfStore())
-                : attempt(call, targets().iterator(), true);
+                : attempt(call, targets(), 0, true);
     }
 
     private <T> CompletableFuture<T> attempt(
-            Function<Target, CompletableFuture<T>> call, Iterator<Target> targets, boolean isAbsentSoFar) {
-        if (!targets.hasNext()) {
+            Function<Target, CompletableFuture<T>> call, List<Target> targets, int next, boolean isAbsentSoFar) {
+        if (next == targets.size()) {
+            // Reading the catalog may reveal the nodes of a fixed group, which the next attempt then asks.
             return (isAbsentSoFar ? host.directory().isAbsent(group) : CompletableFuture.completedFuture(false))
                     .thenCompose(isAbsent -> CompletableFuture.failedFuture(
-                            isAbsent
+                            isAbsent && targets.containsAll(targets())
                                     ? new RaftException.Rejected("the cluster has no group " + group)
                                     : new RaftException.NotLeader(NodeId.NONE)));
         }
-        Target target = targets.next();
+        Target target = targets.get(next);
         return CompletableFuture.completedFuture(target).thenCompose(call).exceptionallyCompose(failure -> {
             avoid(target, failure);
             return failure.getCause() instanceof NotServedException skipped
-                    ? attempt(call, targets, isAbsentSoFar && skipped.isAbsent())
+                    ? attempt(call, targets, next + 1, isAbsentSoFar && skipped.isAbsent())
                     : CompletableFuture.failedFuture(failure);
         });
     }
@@ -243,6 +243,12 @@ final class RoutingContext implements CallContext {
     @Override
     public Status status() {
         return FOLLOWING;
+    }
+
+    /** The pretended leader does not show that any member can be reached. */
+    @Override
+    public NodeId reportedLeader() {
+        return NodeId.NONE;
     }
 
     @Override
