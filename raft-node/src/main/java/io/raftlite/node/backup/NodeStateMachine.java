@@ -30,6 +30,10 @@ public final class NodeStateMachine implements StateMachine {
     private final BooleanSupplier isDiskFull;
     private final RestorableMachine machine;
     private final Map<ByteBuffer, QueryTask> tasks = new ConcurrentHashMap<>();
+
+    /** The tasks that a command must not overtake. Each command checks these, and not the tasks of thousands of waiters. */
+    private final Map<ByteBuffer, QueryTask> tasksAtIndex = new ConcurrentHashMap<>();
+
     private final StateMachine application;
     private volatile long lastCommand;
     private volatile Runnable changeListener = () -> {};
@@ -110,6 +114,9 @@ public final class NodeStateMachine implements StateMachine {
                 .encode("\u0000raft-lite:question:" + UUID.randomUUID())
                 .asReadOnlyBuffer();
         tasks.put(taskQuery, task);
+        if (task.index != Long.MAX_VALUE) {
+            tasksAtIndex.put(taskQuery, task);
+        }
         return taskQuery;
     }
 
@@ -121,6 +128,7 @@ public final class NodeStateMachine implements StateMachine {
     /** Removes a query of {@link #taskQuery}. */
     public void removeTask(ByteBuffer taskQuery) {
         tasks.remove(taskQuery);
+        tasksAtIndex.remove(taskQuery);
     }
 
     @Override
@@ -134,8 +142,8 @@ public final class NodeStateMachine implements StateMachine {
 
     @Override
     public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        if (!tasks.isEmpty()) {
-            tasks.values().stream()
+        if (!tasksAtIndex.isEmpty()) {
+            tasksAtIndex.values().stream()
                     .filter(pending -> pending.index < index)
                     .forEach(pending -> runBeforeCommand(pending, timeMillis));
         }
