@@ -83,6 +83,7 @@ public final class StateWaiters {
      * Completes with true once the state may have changed after an index. Completes with false after {@code wait}, or if this member
      * stops or is cut off: only a linearizable read can then show that nothing has changed. Never fails, and may be canceled.
      */
+    @SuppressWarnings("CollectionUndefinedEquality") // The map compares its futures by identity.
     public CompletableFuture<Boolean> changeAfter(long index, Duration wait) {
         CompletableFuture<Boolean> change = new CompletableFuture<>();
         waiting.put(change, index);

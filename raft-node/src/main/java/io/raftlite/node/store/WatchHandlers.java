@@ -112,11 +112,11 @@ final class WatchHandlers {
                 request,
                 members,
                 change,
-                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> changes(request, scope, from), background)));
+                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> changes(scope, from), background)));
     }
 
     /** Returns the response to a long poll. */
-    private ApiResponse changes(ApiRequest request, WatchScope scope, long from) {
+    private ApiResponse changes(WatchScope scope, long from) {
         List<JsonBuilder> changes = new ArrayList<>();
         AtomicInteger chars = new AtomicInteger();
         long last = history.lastIndex();
