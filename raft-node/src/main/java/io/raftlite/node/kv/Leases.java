@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A key with its own TTL has its own lease, which nobody can renew, and which is removed with the key. Its id is
  * negative.
  *
- * <p>Renewals are frequent, and expiries are rare. So a renewal does not reorder the expiry queue: that has each lease
- * once, under an earlier expiry time, and checks the current one only when that time has come.
- *
  * <p>A snapshot captures only the current leases. The queue and the names of the keys follow from them and the store.
  */
 final class Leases {
@@ -29,17 +26,6 @@ final class Leases {
     record Lease(long id, long ttlMillis, long endMillis) {
         long renewedMillis() {
             return endMillis - ttlMillis;
-        }
-    }
-
-    private static final class Held {
-        /** The lease as it stands in the expiry queue; renewals since then may have postponed its expiry. */
-        private Lease queued;
-
-        private final NavigableSet<String> keys = new TreeSet<>();
-
-        private Held(Lease lease) {
-            this.queued = lease;
         }
     }
 
@@ -55,7 +41,7 @@ final class Leases {
     private static final int KEY_BYTES = 48;
 
     private final CopyOnWriteTree<Long, Lease> present = new CopyOnWriteTree<>(id -> 0, lease -> 0);
-    private final Map<Long, Held> byId = new HashMap<>();
+    private final Map<Long, NavigableSet<String>> keysById = new HashMap<>();
     private final NavigableSet<Lease> queue = new TreeSet<>(BY_END);
     private long keys;
     private long nextEndMillis = NEVER;
@@ -66,20 +52,15 @@ final class Leases {
     }
 
     void put(Lease lease) {
+        Lease before = present.get(lease.id);
+        if (before == null) {
+            keysById.put(lease.id, new TreeSet<>());
+        } else {
+            queue.remove(before);
+        }
         present.put(lease.id, lease);
-        Held held = byId.get(lease.id);
-        if (held == null) {
-            byId.put(lease.id, new Held(lease));
-            queue.add(lease);
-            noteNextEnd();
-            return;
-        }
-        if (lease.endMillis < held.queued.endMillis) {
-            queue.remove(held.queued);
-            held.queued = lease;
-            queue.add(lease);
-            noteNextEnd();
-        }
+        queue.add(lease);
+        noteNextEnd();
     }
 
     private void noteNextEnd() {
@@ -101,77 +82,60 @@ final class Leases {
     }
 
     boolean has(long id) {
-        return byId.containsKey(id);
+        return keysById.containsKey(id);
     }
 
     /** Returns a key of the lease that begins with none of these prefixes. */
     Optional<String> keyOutside(long id, List<String> prefixes) {
-        return existing(byId.get(id)).keys.stream()
+        return existing(keysById.get(id)).stream()
                 .filter(key -> prefixes.stream().noneMatch(key::startsWith))
                 .findFirst();
     }
 
     /** Returns the keys of a lease that begin with a prefix, sorted; none if the lease has ended. */
     Stream<String> keysBelow(long id, String prefix) {
-        Held held = byId.get(id);
-        return held == null
-                ? Stream.empty()
-                : held.keys.tailSet(prefix).stream().takeWhile(key -> key.startsWith(prefix));
+        NavigableSet<String> held = keysById.get(id);
+        return held == null ? Stream.empty() : held.tailSet(prefix).stream().takeWhile(key -> key.startsWith(prefix));
     }
 
     /** Returns the leases without keys that were not renewed after {@code timeMillis}, in any order. */
     Stream<Lease> unusedSince(long timeMillis) {
-        return byId.entrySet().stream()
-                .filter(held -> held.getValue().keys.isEmpty())
+        return keysById.entrySet().stream()
+                .filter(held -> held.getValue().isEmpty())
                 .map(held -> existing(present.get(held.getKey())))
                 .filter(lease -> lease.renewedMillis() <= timeMillis);
     }
 
-    /** Returns a time before which no lease expires, or {@link #NEVER}. */
+    /** Returns when the next lease expires, or {@link #NEVER}. */
     long nextEndMillis() {
         return nextEndMillis;
     }
 
-    /**
-     * Returns the expired leases, in the same order on every member. Afterwards the head of the queue has its current
-     * expiry time: else the leader would log a command at the old expiry time of each renewed lease.
-     */
+    /** Returns the expired leases, in the same order on every member. */
     List<Lease> expired(long nowMillis) {
         List<Lease> expired = new ArrayList<>();
-        while (!queue.isEmpty()) {
-            Lease first = queue.first();
-            Lease now = existing(present.get(first.id));
-            if (now.endMillis <= nowMillis) {
-                queue.remove(first);
-                expired.add(now);
-            } else if (now.equals(first)) {
-                break;
-            } else {
-                queue.remove(first);
-                existing(byId.get(first.id)).queued = now;
-                queue.add(now);
-            }
+        while (!queue.isEmpty() && queue.first().endMillis <= nowMillis) {
+            expired.add(queue.pollFirst());
         }
         noteNextEnd();
-        expired.sort(BY_END);
         return expired;
     }
 
     /** Removes a lease, and returns its keys, sorted. */
     Collection<String> end(long id) {
-        Held held = byId.remove(id);
+        NavigableSet<String> held = keysById.remove(id);
         if (held == null) {
             return List.of();
         }
+        queue.remove(existing(present.get(id)));
         present.remove(id);
-        queue.remove(held.queued);
-        keys -= held.keys.size();
+        keys -= held.size();
         noteNextEnd();
-        return held.keys;
+        return held;
     }
 
     void attach(long id, String key) {
-        existing(byId.get(id)).keys.add(key);
+        existing(keysById.get(id)).add(key);
         keys++;
     }
 
@@ -180,7 +144,7 @@ final class Leases {
     }
 
     void detach(long id, String key) {
-        existing(byId.get(id)).keys.remove(key);
+        existing(keysById.get(id)).remove(key);
         keys--;
         if (isOfOneKey(id)) {
             end(id);
@@ -188,7 +152,7 @@ final class Leases {
     }
 
     int count() {
-        return byId.size();
+        return keysById.size();
     }
 
     /** Returns the number of keys that belong to a lease. */
@@ -198,7 +162,7 @@ final class Leases {
 
     /** Returns the names of all keys that belong to a lease, in any order. */
     List<String> allKeys() {
-        return byId.values().stream().flatMap(held -> held.keys.stream()).toList();
+        return keysById.values().stream().flatMap(Collection::stream).toList();
     }
 
     /** Returns all leases as they are now, in constant time. */
@@ -207,6 +171,6 @@ final class Leases {
     }
 
     long bytes() {
-        return byId.size() * (long) LEASE_BYTES + keys * KEY_BYTES;
+        return keysById.size() * (long) LEASE_BYTES + keys * KEY_BYTES;
     }
 }

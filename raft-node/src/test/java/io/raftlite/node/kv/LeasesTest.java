@@ -67,8 +67,6 @@ class LeasesTest {
         store.lease(1_000, LeaseCommand.open(8, 5_000));
         store.lease(4_000, LeaseCommand.renew(List.of(7L, 8L)));
 
-        store.lease(5_000, TIME_PASSES);
-
         assertThat(store.machine.nextEndMillis()).isEqualTo(9_000);
     }
 
