@@ -28,7 +28,7 @@ final class HostProgram {
 
     private HostProgram() {}
 
-    /** @param arguments the scheme, and the directory of the certificates */
+    /** Takes the scheme, and the directory of the certificates. */
     public static void main(String[] arguments) throws Exception {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             failure.printStackTrace();

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 class LibraryBehaviourTest {
     @Test
     void a_request_reaches_the_second_address_of_a_host_and_is_sent_once() throws IOException {
-        InetAddress open = InetAddress.getByName("127.0.0.1");
-        List<InetAddress> addresses = List.of(InetAddress.getByName("::1"), open, open);
+        InetAddress open = InetAddress.getAllByName("127.0.0.1")[0];
+        List<InetAddress> addresses = List.of(InetAddress.getAllByName("::1")[0], open, open);
         List<String> received = new CopyOnWriteArrayList<>();
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(open, FreePorts.find(1).get(0)), 0);
