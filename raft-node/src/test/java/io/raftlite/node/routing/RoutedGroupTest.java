@@ -101,7 +101,7 @@ class RoutedGroupTest {
     }
 
     private static ServerSocket pausedNode() throws Exception {
-        return new ServerSocket(0, 256, InetAddress.getByName("127.0.0.1"));
+        return new ServerSocket(0, 256, InetAddress.getAllByName("127.0.0.1")[0]);
     }
 
     @Test
