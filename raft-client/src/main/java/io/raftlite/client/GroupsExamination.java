@@ -299,10 +299,20 @@ final class GroupsExamination {
                 "ClusterAdmin.moveGroup(\"" + group + "\", \"" + move.to() + "\", \"" + move.from() + "\", wait)",
                 "raft-client groups move " + group + " " + DisplayText.shellQuoted(move.to()) + " "
                         + DisplayText.shellQuoted(move.from()));
+        Advice advice = overview.groups().stream()
+                .filter(listed -> listed.name().equals(group))
+                .flatMap(listed -> listed.heldMove().stream())
+                .findAny()
+                .map(held -> Advice.of(
+                        "both vote, as after a recovery; once the group has enough voters without " + move.from()
+                                + ", end the move: ",
+                        new MemberAdvice(group).remove(held.from())))
+                .orElseGet(() ->
+                        Advice.of("it ends once " + move.to() + " runs and has caught up; to cancel it: ", cancel));
         findings.add(Finding.of(
                 false,
                 "the move of " + group + " from " + move.from() + " to " + move.to() + " has not ended",
-                Advice.of("it ends once " + move.to() + " runs and has caught up; to cancel it: ", cancel)));
+                advice));
     }
 
     private void examineLeftovers() {

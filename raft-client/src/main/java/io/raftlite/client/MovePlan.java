@@ -36,6 +36,7 @@ public record MovePlan(List<Move> moves, List<Skipped> skipped) {
      * A group that cannot move now.
      *
      * @param code {@code no-quorum}; {@code voter-down}; {@code move-stuck} if the target of its move has failed or left;
+     *     {@code move-held} if source and target both vote, as after a recovery;
      *     {@code target-down} if only nodes that are down could take it; or {@code target-full} if those that could
      *     take it have no space
      * @param reason the same for people, with the names of those nodes

@@ -100,6 +100,7 @@ record PlacementRequests(OverviewResponse overview) {
                     case VOTER_DOWN -> "it is down or halted at " + nodes;
                     case MOVE_STUCK ->
                         "it is moving to " + nodes + ", which is down, has halted, or has left the cluster";
+                    case MOVE_HELD -> "its move from " + nodes + " would cost a voter; doctor says how to end it";
                     case TARGET_DOWN -> "the nodes that could take it are down: " + nodes;
                     case TARGET_FULL ->
                         "the nodes that could take it lack disk space, or have too many groups: " + nodes;

@@ -234,6 +234,13 @@ final class LifecycleDoctor {
             operator.client().delete(entry.name());
             return;
         }
+        Optional<GroupEntry.Move> held =
+                entry.move().filter(move -> entry.members().voters().containsAll(List.of(move.from(), move.to())));
+        if (held.isPresent() && deadMembers(group).isEmpty()) {
+            advise("end the move of " + group);
+            operator.client().members(group, "remove", NodeId.of(held.get().from()), "");
+            return;
+        }
         entry.move()
                 .filter(move -> !checker.nodes().contains(NodeId.of(move.to()))
                         || deadMembers(checker.root()).contains(NodeId.of(move.to())))

@@ -32,6 +32,8 @@ public record Plan(List<Move> moves, List<Skipped> skipped) {
         VOTER_DOWN,
         /** Its move cannot end, because the target is down, has halted, or has left the cluster. */
         MOVE_STUCK,
+        /** Its move would cost a voter, so an operator must remove the source. */
+        MOVE_HELD,
         /** Only nodes that are down could take the replica of the node that leaves. */
         TARGET_DOWN,
         /** The nodes that could take the replica of the node that leaves lack disk space, or have too many groups. */

@@ -213,6 +213,9 @@ public final class Planner {
         if (2 * failed.size() >= group.voters().size()) {
             return Optional.of(new Skipped(group, Reason.NO_QUORUM, failed));
         }
+        if (group.heldMove().isPresent()) {
+            return group.heldMove().map(move -> new Skipped(group, Reason.MOVE_HELD, List.of(move.from())));
+        }
         Optional<String> stuck = group.move()
                 .map(OverviewResponse.Move::to)
                 .filter(to -> !group.voters().contains(to))

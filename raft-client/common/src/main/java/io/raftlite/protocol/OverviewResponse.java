@@ -66,6 +66,11 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
             return replicas.stream().filter(Replica::voter).map(Replica::node).toList();
         }
 
+        /** Returns its move if source and target both vote, as after a recovery. That move waits for the removal of its source. */
+        public Optional<Move> heldMove() {
+            return move.filter(open -> voters().containsAll(List.of(open.from(), open.to())));
+        }
+
         /** Returns the sorted ids of the nodes that vote in it once its move, if any, is done. */
         public Set<String> votersAfterMove() {
             Set<String> voters = new TreeSet<>(voters());

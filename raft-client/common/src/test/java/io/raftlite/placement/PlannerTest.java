@@ -116,6 +116,20 @@ class PlannerTest {
     }
 
     @Test
+    void a_move_between_two_voters_is_left_to_the_operator() {
+        var cluster = Clusters.with(
+                new OverviewResponse(List.of(A, B, C, D), List.of(ORDERS)),
+                ORDERS,
+                ORDERS.replicas(),
+                Optional.of(new OverviewResponse.Move("C", "B")));
+
+        Plan plan = Planner.rebalance(cluster);
+
+        assertThat(plan.moves()).isEmpty();
+        assertThat(plan.skipped()).extracting(Skipped::reason).containsExactly(Reason.MOVE_HELD);
+    }
+
+    @Test
     void a_move_to_a_replica_that_has_halted_is_not_waited_for() {
         List<Replica> replicas = new ArrayList<>(ORDERS.replicas());
         replicas.add(new Replica("D", false, Replica.HALTED));

@@ -364,7 +364,7 @@ public final class ReconcilePlanner {
             return Optional.of(new Submit(new CatalogCommand.Report(group.with(members, group.move()), state.index())));
         }
         return group.move()
-                .flatMap(move -> next(state, nodes, group, move))
+                .flatMap(move -> nextChange(state, nodes, group, move))
                 .map(steps -> new Change(name, new ConfigurationChange(steps, status.configurationIndex(), false)));
     }
 
@@ -388,9 +388,15 @@ public final class ReconcilePlanner {
     /**
      * Returns the next membership change of a move: add the target as a learner; then, once it has caught up, promote
      * it and remove the old member in one change.
+     *
+     * <p>A recovery makes voters of both. The removal would then cost a vote and a copy, when the group may have only these two. No
+     * command of the catalog withdraws such a move, so it waits until an operator removes the old member.
      */
-    private static Optional<List<ConfigurationChange.Step>> next(
+    static Optional<List<ConfigurationChange.Step>> nextChange(
             Catalog.State state, Configuration nodes, GroupEntry group, GroupEntry.Move move) {
+        if (group.members().recoveries() > 0 && group.members().voters().containsAll(List.of(move.from(), move.to()))) {
+            return Optional.empty();
+        }
         NodeId to = NodeId.of(move.to());
         if (!group.members().has(move.to())) {
             return nodes.member(to)
