@@ -10,11 +10,14 @@ import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -132,6 +135,23 @@ class OtherLogTest {
                     .contains(logId);
         }
         assertThat(b.disconnected).isEmpty();
+    }
+
+    @Test
+    void a_founder_that_has_dropped_its_log_can_call_the_leader() throws InterruptedException {
+        start("link");
+        Handshake founder = new Handshake(a.identity().incarnation(), 0, 13, 1);
+        a.send(new Message.AppendRequest(Messages.envelope(a, b, 1).with(founder), 1, EntryId.ZERO, List.of(), 0, 0));
+        Await.next(b.received);
+        has(a, 15, 2);
+        has(b, 15, 2);
+        ByteBudget results = new ByteBudget(1 << 20);
+        b.serve((from, call, memory) -> CompletableFuture.completedFuture(call), results);
+
+        try (PeerCalls calls = a.transport().calls(Await.LIMIT, results, LeaderCallsTest.neverDeposed())) {
+            assertThat(calls.call(b.id(), ByteBuffer.allocate(3)).join().remaining())
+                    .isEqualTo(3);
+        }
     }
 
     @ParameterizedTest

@@ -94,6 +94,12 @@ public final class LocalHandshake {
         }
     }
 
+    /** Returns whether this node knows an id as committed that differs from {@code id}. 0 is no id. */
+    public boolean hasCommittedOtherLog(long id) {
+        long committed = logId;
+        return id != 0 && committed != 0 && id != committed;
+    }
+
     public void onCalledWiped(BiConsumer<NodeId, URI> listener) {
         onCalledWiped = listener;
     }

@@ -139,6 +139,18 @@ public final class OutboundChannel {
                 && (!isElection || own.peerIncarnation() == announced.peerIncarnation());
     }
 
+    /**
+     * Returns whether the headers name a log that this node has founded and then dropped, after a split first election. The peer
+     * would refuse a call under them, and warn of lost data.
+     */
+    private boolean namesDroppedLog() {
+        return self.hasCommittedOtherLog(announced.logId());
+    }
+
+    private boolean needsNewHeaders() {
+        return waiting.isEmpty() ? !calls.isEmpty() && namesDroppedLog() : !isAnnounced(waiting.first());
+    }
+
     private void enqueue(Message message) {
         long before = waiting.bytes();
         if (!link.hasCapacity(before, SendQueue.bytes(message))) {
@@ -211,7 +223,7 @@ public final class OutboundChannel {
     /** Adds the next frames of this channel to the buffer of the link. */
     void writeFrames(FrameWriter buffer) {
         isQueued = false;
-        if (state == State.OPEN && !waiting.isEmpty() && !isAnnounced(waiting.first())) {
+        if (state == State.OPEN && needsNewHeaders()) {
             // The new channel replaces this one at the peer, which would take a close for the end of this process.
             state = State.IDLE;
         }
@@ -248,7 +260,7 @@ public final class OutboundChannel {
             buffer.write(number, waiting.remove());
         }
         link.addWaitingBytes(waiting.bytes() - before);
-        while (!calls.isEmpty() && buffer.sizeBytes() < end) {
+        while (!calls.isEmpty() && !namesDroppedLog() && buffer.sizeBytes() < end) {
             OutboundCall call = calls.remove();
             if (call.begin()) {
                 ByteBuffer id = ByteBuffer.allocate(Long.BYTES).putLong(0, link.register(call));
