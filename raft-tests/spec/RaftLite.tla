@@ -26,7 +26,7 @@ VARIABLES
     server,     \* the state of each server
     messages,   \* every message that was ever sent
     history,    \* what is committed: the longest log that any server knew to be
-    elected,    \* every pair of a term and a server that led it
+    elected,    \* each term that had a leader: the term, the server, and the id of its log
     used        \* how much of the bounds is used up
 
 vars == <<server, messages, history, elected, used>>
@@ -219,14 +219,20 @@ Appended(s, me, entries) ==
         known  == IF \E e \in Range(entries) : IsConfig(e) THEN Known(s, longer) ELSE longer
     IN  Written(known, 0)
 
-BecomeLeader(s) ==
+\* Founding. The first entry of a log has its id. While no disk is wiped, the term of that entry stands for the id.
+LogId(log) == log[1].term
+
+\* The leader of an empty log begins with n copies of its configuration, and any other with a no-op.
+BecomeLeader(s, n) ==
     LET me == server[s]
+        first == IF me.log = <<>> THEN [i \in 1..n |-> Entry(me.term, "configuration", "", Config(s, me))]
+                 ELSE <<Entry(me.term, "no_op", "", NoConfig)>>
         leads == Known(s, [InRole(me, "leader", s) EXCEPT !.noop = Len(me.log) + 1])
     IN  /\ \/ me.role = "candidate" /\ IsHeldBy(Config(s, me), me.granted)
            \/ me.role = "pre-candidate" /\ IsHeldBy(Config(s, me), me.votes)
         /\ me.fence = 0
-        /\ elected' = elected \cup {<<me.term, s>>}
-        /\ Becomes(s, Appended(s, leads, <<Entry(me.term, "no_op", "", NoConfig)>>))
+        /\ elected' = elected \cup {<<me.term, s, LogId(me.log \o first)>>}
+        /\ Becomes(s, Appended(s, leads, first))
 
 \* A leader without a majority, a candidate that may not stand again: back to follower, in the same term.
 StepDown(s) ==
@@ -469,7 +475,14 @@ Listens(me, m) ==
     /\ m.term = me.term /\ me.role /= "leader"
     /\ me.role = "follower" => me.leader \in {None, m.from}
 
-Following(me, from) == IF me.role = "follower" THEN [me EXCEPT !.leader = from] ELSE InRole(me, "follower", from)
+\* Founding.yieldTo: a log without a committed id is dropped if the handshake of the leader names another one.
+Yielded(me) ==
+    IF SettledIndex(me) = 0 /\ me.log /= <<>> /\ <<me.term, me.leader, LogId(me.log)>> \notin elected
+    THEN Written([me EXCEPT !.log = <<>>, !.verified = 0], 1)
+    ELSE me
+
+Following(me, from) ==
+    Yielded(IF me.role = "follower" THEN [me EXCEPT !.leader = from] ELSE InRole(me, "follower", from))
 
 \* Nothing is committed while the base of the log is being written.
 CommitTo(me, i) == IF me.writing > 0 THEN me ELSE [me EXCEPT !.commit = Max(@, i)]
@@ -709,7 +722,9 @@ Steps ==
              /\ Len(server[m.to].writes) <= MaxPending
              /\ AdoptTerm(m.to, m) \/ Receive(m.to, m) \/ SnapshotReceived(m.to, m)
        /\ UNCHANGED <<elected, used>>
-    \/ \E s \in Server : Len(server[s].log) < MaxLog /\ BecomeLeader(s) /\ UNCHANGED used
+    \/ \E s \in Server : /\ Len(server[s].log) < MaxLog
+                         /\ BecomeLeader(s, 1) \/ ("two first entries" \in Enabled /\ BecomeLeader(s, 2))
+                         /\ UNCHANGED used
     \/ \E s \in Server : /\ Uses("crashes", MaxCrashes)
                          /\ \E k \in 0..Len(server[s].writes) : Crash(s, k)
                          /\ UNCHANGED elected

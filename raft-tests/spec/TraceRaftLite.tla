@@ -88,7 +88,7 @@ Explains(s, l) ==
       [] l.a = "crash" -> Crashes(s) /\ UNCHANGED elected
       [] l.a = "issue" -> Issues(s, l) /\ UNCHANGED elected
       [] l.a = "persist" -> Persists(s, l) /\ UNCHANGED elected
-      [] l.a = "leader" -> BecomeLeader(s) /\ Keeps
+      [] l.a = "leader" -> (\E n \in 1..2 : BecomeLeader(s, n)) /\ Keeps
       [] OTHER ->
             /\ UNCHANGED elected /\ Keeps
             /\ CASE l.a = "state" -> Says(server[s], l) /\ Unchanged

@@ -2,10 +2,12 @@ package io.raftlite.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +18,7 @@ class TraceValidationTest {
     private static final long SEEDS = Long.getLong("raft.spec.seeds", 50);
     private static final int MIN_LINES = 100;
     private static final int MAX_LINES = 500;
+    private static final int SPLIT_FOUNDINGS = 15;
 
     @TempDir
     Path work;
@@ -35,6 +38,36 @@ class TraceValidationTest {
                     .contains("NotAtEnd");
         }
         System.out.println(SEEDS + " traces explained, with the actions " + actions);
+    }
+
+    /** Few random runs have two leaders that each begin a log. */
+    @Test
+    void a_split_founding_is_a_behaviour_of_the_specification() {
+        Tlc tlc = new Tlc(work);
+        long[] seeds = LongStream.range(FIRST_SEED, FIRST_SEED + 10_000)
+                .filter(seed -> foundings(TracedRun.of(seed, lines(seed))) > 1)
+                .limit(SPLIT_FOUNDINGS)
+                .toArray();
+
+        assertThat(seeds).hasSize(SPLIT_FOUNDINGS);
+        for (long seed : seeds) {
+            List<String> trace = TracedRun.of(seed, lines(seed));
+            Tlc.Outcome outcome = tlc.explain(trace);
+            assertThat(outcome.violated())
+                    .as(failureReport(seed, trace, outcome))
+                    .contains("NotAtEnd");
+        }
+    }
+
+    /** Counts the different entries that were written at index 1. */
+    private static long foundings(List<String> trace) {
+        return trace.stream()
+                .filter(line -> TraceMutations.kind(line).equals("issue"))
+                .map(line -> JsonParser.parseString(line).getAsJsonObject())
+                .filter(write -> write.get("from").getAsLong() == 1)
+                .map(write -> write.getAsJsonArray("entries").get(0))
+                .distinct()
+                .count();
     }
 
     /** Returns the length of a seed's trace, so that the seeds give a mixture of short and long ones. */
