@@ -34,6 +34,17 @@ public record EntryId(long index, long term) implements Comparable<EntryId> {
         return compareTo(other) >= 0;
     }
 
+    // Written out for the same reason as in NodeId: a follower compares ids at each message.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof EntryId id && index == id.index && term == id.term;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(index) + Long.hashCode(term);
+    }
+
     @Override
     public int compareTo(EntryId other) {
         return term != other.term ? Long.compare(term, other.term) : Long.compare(index, other.index);

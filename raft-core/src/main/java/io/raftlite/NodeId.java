@@ -24,6 +24,8 @@ public record NodeId(String value) implements Comparable<NodeId> {
                 throw new IllegalArgumentException("node id has a control character at position " + i);
             }
         }
+        // All groups of a node then share a few texts, and a comparison misses the CPU's cache less often.
+        value = value.intern();
     }
 
     /** Creates an id; unlike the constructor it refuses the empty text of {@link #NONE}. */

@@ -89,12 +89,12 @@ final class LeaderRequest implements Attempt.Reply {
     private boolean isUnlisted;
 
     private String lastCode = "";
-    private Advice lastHint = Advice.of();
+    private Advice lastHint = Advice.NONE;
 
     /** Why a repeated write may already have been done; empty if it certainly was not. */
     private String unknownReason = "";
 
-    private Advice unknownHint = Advice.of();
+    private Advice unknownHint = Advice.NONE;
 
     private @Nullable URI currentNode;
     private boolean forwarding;
@@ -208,7 +208,7 @@ final class LeaderRequest implements Attempt.Reply {
             }
         }
         if (reason.sent()) {
-            onUnknownOutcome(node + ": " + reason.getMessage(), Advice.of());
+            onUnknownOutcome(node + ": " + reason.getMessage(), Advice.NONE);
         } else {
             tryNext();
         }
@@ -383,7 +383,7 @@ final class LeaderRequest implements Attempt.Reply {
         result.completeExceptionally(
                 unknownReason.isEmpty() || error instanceof No
                         ? error
-                        : unknown(unknownReason + "; then " + error.getMessage(), error.code(), Advice.of()));
+                        : unknown(unknownReason + "; then " + error.getMessage(), error.code(), Advice.NONE));
     }
 
     /** Returns the error if a retry cannot help. */

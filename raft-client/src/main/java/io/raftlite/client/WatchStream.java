@@ -320,7 +320,7 @@ final class WatchStream {
             end(new Refused(
                     message,
                     code,
-                    response.problem().map(NodeResponse.Problem::hint).orElse(Advice.of())));
+                    response.problem().map(NodeResponse.Problem::hint).orElse(Advice.NONE)));
         } else {
             pause(message);
         }

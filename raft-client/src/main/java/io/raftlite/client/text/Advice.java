@@ -5,6 +5,7 @@ package io.raftlite.client.text;
  * commands of {@code raft-client} for people at a shell.
  */
 public record Advice(String forProgram, String forShell) {
+    public static final Advice NONE = new Advice("", "");
     public static final Advice STATUS = new Advice("RaftClient.status()", "raft-client status");
     public static final Advice MEMBERS = new Advice("ClusterAdmin.members()", "raft-client members");
     public static final Advice EXAMINE = new Advice("ClusterAdmin.examine()", "raft-client doctor");

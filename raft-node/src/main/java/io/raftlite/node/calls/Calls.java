@@ -200,9 +200,12 @@ public final class Calls implements AutoCloseable {
         owners.check(
                 client,
                 together,
-                allowed -> execute(allowed.stream()
-                        .map(one -> client.isEmpty() ? one : owned(client, one))
-                        .toList()));
+                allowed -> execute(
+                        client.isEmpty()
+                                ? allowed
+                                : allowed.stream()
+                                        .map(one -> owned(client, one))
+                                        .toList()));
     }
 
     private static CallRequest owned(String client, CallRequest one) {

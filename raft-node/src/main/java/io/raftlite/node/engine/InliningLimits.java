@@ -31,6 +31,7 @@ public final class InliningLimits {
     private static final String DIRECTIVE = """
         [{match: "io/raftlite/*.*", c2: {inline: [
           "-*$$Lambda*.*", "-io/raftlite/node/*.*", "-io/raftlite/http/*.*", "-io/raftlite/replica/*.*",
+          "-io/raftlite/common/*.*", "-io/raftlite/protocol/*.*", "-io/raftlite/Founding.*", "-io/raftlite/LogClock.*",
           "-io/raftlite/Leader.*", "-io/raftlite/Replication.*", "-io/raftlite/Outbox.*", "-io/raftlite/ServerLogger.*",
           "-org/*.*", "-io/undertow/*.*", "-sun/*.*", "-java/net/*.*", "-java/util/stream/*.*", "-java/util/Tree*.*",
           "-java/util/concurrent/Thread*.*", "-java/util/concurrent/Sched*.*", "-java/util/concurrent/Exec*.*",
