@@ -47,7 +47,8 @@ public final class TypedGroup<C, R> {
 
     /**
      * Submits a command under an idempotency key. If this method gets the key again, at any node, it returns the first result, as
-     * long as the group remembers it. These keys are separate from those of clients and of {@link RaftNode}.
+     * long as the group remembers it. These keys are separate from those of clients and of {@link RaftNode}. They end with their group: if
+     * it is deleted and created again during this call, a retry can apply the command to the new one.
      *
      * @throws IllegalArgumentException unless the key has 1 to 128 characters
      */
