@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftClient implements AutoCloseable {
 
-    private final Builder settings;
+    private final ClientSettings settings;
     private final BatchCaller batches;
     private final HttpCaller caller;
     final ClientContext cluster;
@@ -78,7 +78,7 @@ public final class RaftClient implements AutoCloseable {
 
     private RaftClient(Builder builder) {
         this(
-                builder,
+                builder.settings(),
                 new Endpoints(builder.endpoints),
                 new Semaphore(BlockingQueries.MAX_WAITING),
                 endpoints -> new BatchCaller(
@@ -86,25 +86,28 @@ public final class RaftClient implements AutoCloseable {
     }
 
     private RaftClient(
-            Builder builder, Endpoints endpoints, Semaphore waitSlots, Function<Endpoints, BatchCaller> connections) {
-        Duration timeout = builder.timeout;
-        this.settings = builder;
+            ClientSettings settings,
+            Endpoints endpoints,
+            Semaphore waitSlots,
+            Function<Endpoints, BatchCaller> connections) {
+        Duration timeout = settings.timeout();
+        this.settings = settings;
         this.batches = connections.apply(endpoints);
         this.caller = batches.caller();
         // There must be time for another attempt.
         Duration attemptTimeout =
-                Durations.min(builder.attemptTimeout, timeout.multipliedBy(3).dividedBy(4));
-        LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, builder.maxBlock);
-        ClientFutures calls = new ClientFutures(builder.executor, caller::isClosed, builder.meter);
+                Durations.min(settings.attemptTimeout(), timeout.multipliedBy(3).dividedBy(4));
+        LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, settings.maxBlock());
+        ClientFutures calls = new ClientFutures(settings.executor(), caller::isClosed, settings.meter());
         this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
         this.waits = new BlockingQueries(cluster, waitSlots);
         this.leases = new LeaseRenewer(cluster);
         this.places = new LockQueues(cluster);
         // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
         this.watches = new WatchRegistry(cluster, Runtime.getRuntime().maxMemory() / 2);
-        this.session = builder.sessions
-                ? Optional.of(
-                        new SessionWriter(leader::send, caller::later, timeout, builder.maxBlock, builder.listener))
+        this.session = settings.sessions()
+                ? Optional.of(new SessionWriter(
+                        leader::send, caller::later, timeout, settings.maxBlock(), settings.listener()))
                 : Optional.empty();
     }
 
@@ -447,7 +450,7 @@ public final class RaftClient implements AutoCloseable {
      * @param name the name with which the nodes have started the group
      */
     public RaftClient group(String name) {
-        List<URI> endpoints = settings.endpoints.stream()
+        List<URI> endpoints = settings.endpoints().stream()
                 .map(node -> Endpoint.group(node, name))
                 .toList();
         RaftClient group =
@@ -637,6 +640,11 @@ public final class RaftClient implements AutoCloseable {
         public Builder tokenFile(Path file) {
             tokenFile = Optional.of(Objects.requireNonNull(file, "file"));
             return this;
+        }
+
+        private ClientSettings settings() {
+            return new ClientSettings(
+                    endpoints, timeout, attemptTimeout, maxBlock, sessions, listener, executor, meter);
         }
 
         private ClientSecurity security() {

@@ -197,6 +197,18 @@ class PlacingGroupsTest {
     }
 
     @Test
+    void the_client_of_a_group_ignores_later_changes_of_the_builder() {
+        assertThat(admin.createGroup("orders", "store", 3, WAIT)).isTrue();
+        RaftClient.Builder builder =
+                RaftClient.builder().endpoints(List.of(members.get("A"))).timeout(WAIT);
+        try (RaftClient first = builder.build()) {
+            builder.endpoints(List.of());
+
+            assertThat(first.group("orders").get("key").join()).isEmpty();
+        }
+    }
+
+    @Test
     void a_node_that_has_lost_its_data_gets_no_group() throws Exception {
         for (String node : List.of("A", "B")) {
             await("the registration of C").atMost(WAIT).until(() -> get(node, "/api/v1/groups")

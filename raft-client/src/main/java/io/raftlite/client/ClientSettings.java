@@ -1,0 +1,19 @@
+package io.raftlite.client;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+
+/** What a client passes on to the clients of its groups. It is a copy, because a builder may be changed and used again. */
+record ClientSettings(
+        List<URI> endpoints,
+        Duration timeout,
+        Duration attemptTimeout,
+        Duration maxBlock,
+        boolean sessions,
+        LongConsumer listener,
+        Executor executor,
+        BiConsumer<Duration, String> meter) {}
