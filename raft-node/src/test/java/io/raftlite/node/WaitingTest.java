@@ -247,6 +247,19 @@ class WaitingTest {
     }
 
     @Test
+    void a_forwarded_query_that_gets_no_response_has_no_unknown_outcome() throws Exception {
+        RaftNode node = alone(new Sum());
+        String path = "/api/v1/forward/localhost:" + node.config().port() + "/api/v1/machine/read";
+        Socket waiter =
+                post(node, path + "?wait=1m&index=" + done(node.read(QUERY)).index());
+        awaitWaiters(node, 1);
+
+        waiter.shutdownOutput();
+
+        assertThat(response(waiter)).contains("not-forwarded");
+    }
+
+    @Test
     void a_canceled_wait_is_not_measured_as_a_failure() throws Exception {
         RaftNode node = alone(new Sum());
         List<String> outcomes = new CopyOnWriteArrayList<>();

@@ -128,16 +128,21 @@ final class ForwardedRequest implements TargetMonitor.Request {
                     + ", which has not responded"
                     + (open.isCanceled() ? "" : ": " + failure.getMessage());
             refuse(
-                    isSent && request.body() != null
+                    isSent && request.body() != null && !isQuery(request)
                             ? Problem.OUTCOME_UNKNOWN.response(detail, context)
                             : refusal.get());
             return false;
         }
     }
 
+    /** Returns whether a request is a query or a watch. Neither changes anything, even if it has a body. */
+    private static boolean isQuery(Request request) {
+        return LONG_POLLS.matcher(request.url().encodedPath()).matches();
+    }
+
     /** Cancels a long poll whose client has left, so that it holds neither a thread here nor a waiter at the target. */
     private Response execute(Call open) throws IOException {
-        if (!LONG_POLLS.matcher(open.request().url().encodedPath()).matches()) {
+        if (!isQuery(open.request())) {
             return open.execute();
         }
         DisconnectMonitor monitor = new DisconnectMonitor(exchange, open::cancel);
