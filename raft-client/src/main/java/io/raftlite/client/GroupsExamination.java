@@ -295,24 +295,32 @@ final class GroupsExamination {
     }
 
     private void examineMove(String group, Groups.Move move) {
+        Optional<OverviewResponse.Move> held = overview.groups().stream()
+                .filter(listed -> listed.name().equals(group))
+                .findAny()
+                .flatMap(OverviewResponse.Group::heldMove);
+        if (held.isPresent()) {
+            examineHeldMove(group, move, held.get().from());
+            return;
+        }
         Advice cancel = new Advice(
                 "ClusterAdmin.moveGroup(\"" + group + "\", \"" + move.to() + "\", \"" + move.from() + "\", wait)",
                 "raft-client groups move " + group + " " + DisplayText.shellQuoted(move.to()) + " "
                         + DisplayText.shellQuoted(move.from()));
-        Advice advice = overview.groups().stream()
-                .filter(listed -> listed.name().equals(group))
-                .flatMap(listed -> listed.heldMove().stream())
-                .findAny()
-                .map(held -> Advice.of(
-                        "both vote, as after a recovery; once the group has enough voters without " + move.from()
-                                + ", end the move: ",
-                        new MemberAdvice(group).remove(held.from())))
-                .orElseGet(() ->
-                        Advice.of("it ends once " + move.to() + " runs and has caught up; to cancel it: ", cancel));
         findings.add(Finding.of(
                 false,
                 "the move of " + group + " from " + move.from() + " to " + move.to() + " has not ended",
-                advice));
+                Advice.of("it ends once " + move.to() + " runs and has caught up; to cancel it: ", cancel)));
+    }
+
+    /** This is a problem, because the move never ends by itself, and blocks all others of its group. */
+    private void examineHeldMove(String group, Groups.Move move, String sourceId) {
+        problem(
+                "the move of " + group + " from " + move.from() + " to " + move.to()
+                        + " waits, because both vote, as after a recovery",
+                "give the group at least three voters; then end the move, after which you may add " + move.from()
+                        + " again: ",
+                new MemberAdvice(group).remove(sourceId));
     }
 
     private void examineLeftovers() {

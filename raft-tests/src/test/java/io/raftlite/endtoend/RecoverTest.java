@@ -162,6 +162,30 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
+    void a_move_between_the_last_two_copies_waits_until_its_source_is_removed() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        create("orders", "A,B");
+        client("orders").admin().addLearner("C", addresses.get("C").resolve("/groups/orders"));
+        catchUp("C", "orders");
+        stop("B");
+        assertThat(admin().moveGroup("orders", "A", "C", Duration.ofSeconds(1))).isFalse();
+
+        recover("B");
+        restart("A,C");
+
+        ClusterAdmin admin = admin();
+        await().atMost(WAIT).untilAsserted(() -> assertThat(admin.examine().findings())
+                .anyMatch(finding -> finding.isProblem()
+                        && finding.toString().contains("raft-client --group orders members remove A")));
+        awaitVoters("A", "orders", "A,C");
+        client("orders").admin().remove("A");
+        assertThat(admin.moveGroup("orders", "A", "C", WAIT)).isTrue();
+        assertValue("orders", "orders");
+    }
+
+    @Test
     void a_survivor_continues_after_its_restart_and_wrong_lists_are_refused() throws Exception {
         found("A,B,C");
         write("", "kept");
