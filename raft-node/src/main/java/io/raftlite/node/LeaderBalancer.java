@@ -3,6 +3,7 @@ package io.raftlite.node;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
+import io.raftlite.node.calls.Calls;
 import io.raftlite.node.engine.LeaderPin;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.threads.SerialTask;
@@ -138,9 +139,9 @@ final class LeaderBalancer implements AutoCloseable {
                     if (failure != null) {
                         nextNanos = System.nanoTime() + (PAUSE_NANOS << failures);
                         logger.info(
-                                "{} [LEADER] could not take over its share",
+                                "{} [LEADER] could not take over its share: {}",
                                 group.config().name(),
-                                failure);
+                                Calls.reason(failure).getMessage());
                     }
                     return failures;
                 });
