@@ -30,6 +30,7 @@ final class LeaderBalancer implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeaderBalancer.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_DOUBLINGS = 10;
+    private static final int MAX_PROBED_GROUPS = 8;
 
     private final Collection<RaftNode> groups;
     private final LeadershipDrain drain;
@@ -107,7 +108,7 @@ final class LeaderBalancer implements AutoCloseable {
             task.wake();
             return;
         }
-        last = isCurrent(group).thenCompose(isCurrent -> {
+        last = isCurrentWithLeaderOf(group).thenCompose(isCurrent -> {
             if (isCurrent) {
                 return requestTransfer(group, status);
             }
@@ -116,6 +117,25 @@ final class LeaderBalancer implements AutoCloseable {
         });
         // Continue at once: a restarted node may have hundreds of groups to take.
         var unused = last.thenRun(task::wake);
+    }
+
+    /**
+     * Returns whether this node is current in a group, and in a sample of the other active groups of its leader. A transfer may
+     * append an entry, which would wait behind theirs on the shared link. A slow state machine says nothing about that link.
+     */
+    private CompletableFuture<Boolean> isCurrentWithLeaderOf(RaftNode group) {
+        NodeId leader = status(group).leader();
+        return groups.stream()
+                .filter(other -> !other.equals(group) && isServed(other))
+                .filter(other -> {
+                    Status status = status(other);
+                    return status.leader().equals(leader)
+                            && !status.asleep()
+                            && status.appliedIndex() == status.commitIndex();
+                })
+                .limit(MAX_PROBED_GROUPS)
+                .map(LeaderBalancer::isCurrent)
+                .reduce(isCurrent(group), (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
     }
 
     /**
