@@ -168,6 +168,21 @@ class TlsNodeTest {
     }
 
     @Test
+    void handshakes_do_not_run_on_the_threads_that_receive_heartbeats() throws Exception {
+        RaftNode node = start();
+        try (node) {
+            Set<Thread> before = Thread.getAllStackTraces().keySet();
+
+            assertThat(get(client(), "/livez")).startsWith("200");
+
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> !before.contains(thread))
+                    .extracting(Thread::getName)
+                    .contains("raft-tls");
+        }
+    }
+
+    @Test
     void only_a_certificate_that_names_a_member_speaks_for_it() throws Exception {
         try (RaftNode node = start()) {
             assertThat(speakAs("B", node, certificate("node", B).build())).startsWith("400");

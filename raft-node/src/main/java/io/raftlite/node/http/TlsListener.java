@@ -47,7 +47,9 @@ final class TlsListener implements ChannelListener<StreamConnection> {
      */
     TlsListener(Xnio xnio, Tls tls, ByteBufferPool buffers, HttpOpenListener encrypted, HttpOpenListener plain) {
         this.tls = tls;
-        this.ssl = new UndertowXnioSsl(xnio, OptionMap.EMPTY, tls.context());
+        HandshakeExecutor handshakes =
+                new HandshakeExecutor(ConnectionLimit.ofProcess().limit());
+        this.ssl = new UndertowXnioSsl(xnio, OptionMap.EMPTY, tls.context(), handshakes);
         this.buffers = buffers;
         this.encrypted = encrypted;
         this.plain = plain;
