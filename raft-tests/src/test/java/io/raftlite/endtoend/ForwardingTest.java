@@ -56,7 +56,8 @@ class ForwardingTest {
 
     @Test
     void a_write_with_a_key_goes_to_the_next_leader_when_the_first_one_stands_still() throws Exception {
-        try (RealCluster cluster = new RealCluster(directory, 3)) {
+        // A node waits two election timeouts for a leader. The default leaves too little on a busy machine.
+        try (RealCluster cluster = new RealCluster(directory, 3, "--election-timeout", "3s")) {
             cluster.startAll();
             String leader = cluster.awaitLeader();
             cluster.process(leader).signal("STOP");
