@@ -120,7 +120,8 @@ public final class BootstrapGuard implements Consumer<Message> {
         if (!withData.isEmpty() && !isWarned) {
             isWarned = true;
             logger.warn(
-                    "{} [MEMBER] has an empty log, and does not found a new cluster, because {} has committed data; if a"
+                    "{} [MEMBER] has an empty log, and does not found a new cluster, because {} has committed data;"
+                            + " a node that has only started late catches up by itself; if a"
                             + " majority has lost its data, run 'raft-client recover --lost ID,…' with the empty nodes, and"
                             + " keep the others running until then; to give the data"
                             + " up, start these on empty directories too; if they began with --restore, give this node the same",
