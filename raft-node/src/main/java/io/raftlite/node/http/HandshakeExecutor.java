@@ -51,12 +51,16 @@ final class HandshakeExecutor implements Executor {
         for (Runnable task = next(); task != null; task = next()) {
             try {
                 task.run();
-            } catch (RejectedExecutionException stopped) {
-                logger.debug("the server has stopped during a TLS handshake");
+            } catch (RejectedExecutionException serverStopped) {
+                dropWaiting();
             } catch (RuntimeException | Error failure) {
                 logger.warn("a TLS handshake failed", failure);
             }
         }
+    }
+
+    private synchronized void dropWaiting() {
+        tasks.clear();
     }
 
     private synchronized @Nullable Runnable next() {

@@ -161,6 +161,7 @@ public final class HttpServer implements AutoCloseable {
         return new TlsListener(
                 undertow.getXnio(),
                 settings.tls.orElseThrow(),
+                new HandshakeExecutor(ConnectionLimit.ofProcess().limit()),
                 buffers,
                 requests,
                 settings.servesPlain ? requests : refused);

@@ -7,6 +7,7 @@ import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.util.PooledAdaptor;
 import java.io.IOException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,13 +43,18 @@ final class TlsListener implements ChannelListener<StreamConnection> {
     private final HttpOpenListener plain;
 
     /**
+     * @param handshakes runs the computations of handshakes
      * @param encrypted serves connections with TLS
      * @param plain serves the others
      */
-    TlsListener(Xnio xnio, Tls tls, ByteBufferPool buffers, HttpOpenListener encrypted, HttpOpenListener plain) {
+    TlsListener(
+            Xnio xnio,
+            Tls tls,
+            Executor handshakes,
+            ByteBufferPool buffers,
+            HttpOpenListener encrypted,
+            HttpOpenListener plain) {
         this.tls = tls;
-        HandshakeExecutor handshakes =
-                new HandshakeExecutor(ConnectionLimit.ofProcess().limit());
         this.ssl = new UndertowXnioSsl(xnio, OptionMap.EMPTY, tls.context(), handshakes);
         this.buffers = buffers;
         this.encrypted = encrypted;
@@ -88,7 +94,11 @@ final class TlsListener implements ChannelListener<StreamConnection> {
             PushBackStreamSourceConduit again = new PushBackStreamSourceConduit(source.getConduit());
             again.pushBack(new PooledAdaptor(first));
             source.setConduit(again);
-            encrypted.handleEvent(encrypt(connection, deadline));
+            SslConnection secure = encrypt(connection, deadline);
+            // Undertow suspends reads while a handshake is queued. Its HTTP listener would resume them after that,
+            // and the I/O thread would spin on the socket of a client that has left.
+            secure.getSourceChannel().resumeReads();
+            encrypted.handleEvent(secure);
         } else {
             deadline.remove();
             plain.handleEvent(connection, first);

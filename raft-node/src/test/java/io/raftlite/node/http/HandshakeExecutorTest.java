@@ -47,6 +47,18 @@ class HandshakeExecutorTest {
     }
 
     @Test
+    void the_backlog_is_dropped_when_the_server_has_stopped() {
+        submit("A");
+        executor.execute(() -> {
+            throw new RejectedExecutionException("the I/O thread has ended");
+        });
+
+        runWorkers();
+
+        assertThat(done).isEmpty();
+    }
+
+    @Test
     void tasks_that_fail_do_not_use_up_the_workers() {
         for (RuntimeException failure : List.of(new RejectedExecutionException(), new IllegalStateException())) {
             executor.execute(() -> {
