@@ -78,6 +78,10 @@ final class LeaderBalancer implements AutoCloseable {
                 && status.appliedIndex() == status.commitIndex();
     }
 
+    private static boolean isMachineIdle(RaftNode group) {
+        return group.engine().applierThread() == null;
+    }
+
     /** Returns the group that this node should lead next. */
     private Optional<RaftNode> next() {
         List<RaftNode> served = groups.stream().filter(LeaderBalancer::isServed).toList();
@@ -88,7 +92,9 @@ final class LeaderBalancer implements AutoCloseable {
                                 - count(led, status(group).self())
                         > 1)
                 .filter(LeaderBalancer::canLead)
-                .max(Comparator.comparingInt(group -> count(led, status(group).leader())));
+                .max(Comparator.<RaftNode>comparingInt(
+                                group -> count(led, status(group).leader()))
+                        .thenComparing(LeaderBalancer::isMachineIdle));
     }
 
     private static int count(Map<NodeId, Integer> led, NodeId node) {
@@ -131,7 +137,8 @@ final class LeaderBalancer implements AutoCloseable {
                     Status status = status(other);
                     return status.leader().equals(leader)
                             && !status.asleep()
-                            && status.appliedIndex() == status.commitIndex();
+                            && status.appliedIndex() == status.commitIndex()
+                            && isMachineIdle(other);
                 })
                 .limit(MAX_PROBED_GROUPS)
                 .map(LeaderBalancer::isCurrent)
