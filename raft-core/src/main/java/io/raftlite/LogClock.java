@@ -44,7 +44,7 @@ final class LogClock {
 
     void hash(StateHash hash, long now) {
         boolean isMeasuring = isMeasuring();
-        hash.add(isMeasuring ? now - sinceNanos : 0).add(isMeasuring ? elapsedNanos : 0);
+        hash.add(isMeasuring).add(isMeasuring ? now - sinceNanos : 0).add(isMeasuring ? elapsedNanos : 0);
         hash.add(isMeasuring && resumedNanos != NEVER ? now - resumedNanos : NEVER);
     }
 

@@ -18,6 +18,7 @@ import io.raftlite.Message.InstallSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -28,6 +29,22 @@ class CopyTest {
 
     static Stream<TestServer> servers() {
         return Stream.of(joint(), handingOver(), offering(), installing(), reading(), bound(), standing(), sleeping());
+    }
+
+    @Test
+    void the_hash_tells_a_log_clock_that_has_just_started_from_one_that_has_not() {
+        SnapshotMeta base = SnapshotMeta.birth(Configuration.ofVoters(List.of(A, B, C)));
+        RecoveredState disk = new RecoveredState(
+                new HardState(1, B), 0, base, List.of(), List.of(new EntryId(1, 1)), 1, entries(1, 1));
+        LogClock clock = new Server(LEASES, disk, message -> {}, () -> 0, topic -> false).logClock();
+        StateHash before = new StateHash();
+        clock.hash(before, 0);
+
+        clock.advance(1, 0);
+
+        StateHash after = new StateHash();
+        clock.hash(after, 0);
+        assertThat(after.value()).isNotEqualTo(before.value());
     }
 
     @ParameterizedTest
