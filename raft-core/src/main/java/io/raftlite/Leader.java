@@ -11,6 +11,7 @@ import io.raftlite.Message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -483,9 +484,10 @@ final class Leader extends Role {
      * <p>A slow target may need the whole time of a transfer to store the no-op. If each attempt appended one, none would succeed.
      */
     private void appendTimeIfIdle() {
-        long idleMillis = logTimeMillis() - server.log().lastTimeMillis();
+        long idleNanos =
+                TimeUnit.MILLISECONDS.toNanos(logTimeMillis() - server.log().lastTimeMillis());
         int timeouts = server.log().lastIndex() == transferNoOpIndex ? TRANSFER_RETRY_TIMEOUTS : 1;
-        if (idleMillis >= timeouts * server.config().electionTimeout().toMillis()
+        if (idleNanos >= timeouts * server.electionTimeoutNanos()
                 && transferTarget().isNone()
                 && server.jump() == null
                 && !server.founding().isInProgress()) {
