@@ -7,7 +7,9 @@ import io.raftlite.Ready;
 import io.raftlite.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,6 +21,7 @@ import java.util.Optional;
 final class ActionExecutor implements Transport {
     private final Scope scope;
     private final MessageTable messageTable;
+    private final Map<Long, ServerState> serverStates = new HashMap<>();
     private final List<Message> sent = new ArrayList<>();
     private final List<Ready.Apply> applies = new ArrayList<>();
     private final List<Ready.Result> results = new ArrayList<>();
@@ -47,7 +50,12 @@ final class ActionExecutor implements Transport {
         Raft core =
                 new Raft(scope.config(position, run), found.recovered(scope.bootstrapSnapshot(position)), this, clock);
         drain(core);
-        return ServerState.of(scope.server(position), run, core, clock, disk);
+        return intern(ServerState.of(scope.server(position), run, core, clock, disk));
+    }
+
+    /** Millions of global states combine far fewer states of single servers, so they share one copy of each. */
+    private ServerState intern(ServerState state) {
+        return serverStates.computeIfAbsent(Hash.with(state.hash(), Hash.of(state.id())), hash -> state);
     }
 
     private void begin(NodeId id, DiskState found) {
@@ -112,7 +120,7 @@ final class ActionExecutor implements Transport {
         if (disk.written() != before.disk().written()) {
             StepChecker.wrote(state.nodes(), before, disk);
         }
-        ServerState after = ServerState.of(before.id(), before.run(), core, clock, disk);
+        ServerState after = intern(ServerState.of(before.id(), before.run(), core, clock, disk));
         StepChecker.observe(state, before, disk, after.status(), history);
         if (action.kind() == ActionKind.HEARTBEAT) {
             StepChecker.ticked(before.status(), after.status());
