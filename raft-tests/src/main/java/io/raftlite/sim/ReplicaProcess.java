@@ -188,7 +188,7 @@ final class ReplicaProcess implements SimProcess {
         } while (!events.isEmpty());
         inIteration = false;
         replica.check();
-        server.recordIteration(replica.status());
+        server.recordIteration(replica.status(), replica.halted().isPresent());
         replica.halted().ifPresentOrElse(this::halt, this::finishIteration);
     }
 

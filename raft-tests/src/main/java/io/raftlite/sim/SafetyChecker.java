@@ -165,7 +165,10 @@ final class SafetyChecker implements Observer {
             leads(server, now.term());
         }
         commits(server, before, now);
-        configured(server, now);
+        // A halt drops the writes of its iteration. The server sends nothing more, and restarts from its disk.
+        if (!server.isHalted()) {
+            configured(server, now);
+        }
         if (now.isLeader() && now.configurationIndex() != before.configurationIndex()) {
             requireWorkingVoters(now.configuration());
         }

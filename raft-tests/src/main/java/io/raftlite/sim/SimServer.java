@@ -45,6 +45,7 @@ public final class SimServer {
     private boolean isCrashDue;
     private long starts;
     private boolean isMachineBroken;
+    private boolean isHalted;
     private boolean hangs;
 
     SimServer(Simulation world, NodeId id, RaftConfig config, SimStorage storage) {
@@ -292,11 +293,17 @@ public final class SimServer {
     }
 
     /** Records the status after an iteration of the process's event loop. */
-    void recordIteration(Status now) {
+    void recordIteration(Status now, boolean isHalted) {
+        this.isHalted = isHalted;
         Status before = seen;
         seen = now;
         world.observers().publish(one -> one.onIteration(this, before, now));
         world.hashStatus(now.term(), now.commitIndex(), now.lastIndex());
+    }
+
+    /** Returns whether the last iteration ended with a halted replica. */
+    boolean isHalted() {
+        return isHalted;
     }
 
     /** Counts a loop iteration, and returns whether a planned crash must follow it. */

@@ -67,6 +67,12 @@ class EngineFaultsTest {
         search(LongStream.of(16_000_053));
     }
 
+    /** In this run a leader appends a configuration, and learns of a failed fsync in the same iteration. */
+    @Test
+    void a_server_that_halts_before_it_has_issued_a_configuration_recovers_without_it() {
+        search(LongStream.of(3_981));
+    }
+
     private static LongStream seeds(int count) {
         long first = Long.getLong("raft.first", 1);
         return LongStream.range(first, first + count);

@@ -207,7 +207,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
             context.world.count(EngineSituation.FULL_DISK_WAITED_OUT, data.log().isFull());
             requirePrompt(replica);
             replica.check();
-            server.recordIteration(status);
+            server.recordIteration(status, replica.halted().isPresent());
             context.host.stepped();
         });
     }
