@@ -128,12 +128,12 @@ public final class Entry {
         return entry;
     }
 
-    /** Throws {@link IllegalArgumentException} if the core could not decode the payload. */
     /** Returns a no-op without a payload. */
     static Entry noOp(EntryId id, long timeMillis) {
         return of(id, timeMillis, Type.NO_OP, ByteBuffer.allocate(0));
     }
 
+    /** Throws {@link IllegalArgumentException} if the core could not decode the payload. */
     private void requireValidPayload() {
         if (type() == Type.CONFIGURATION) {
             Configuration.decode(payload());

@@ -442,7 +442,6 @@ class ApplierTest {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Remembers every command; the result is the command and how many there are. */
     /**
      * Returns the command and the number of commands; for the command "large", a result that is too large to be stored.
      */
