@@ -11,7 +11,6 @@ import io.raftlite.Message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -484,8 +483,7 @@ final class Leader extends Role {
      * <p>A slow target may need the whole time of a transfer to store the no-op. If each attempt appended one, none would succeed.
      */
     private void appendTimeIfIdle() {
-        long idleNanos =
-                TimeUnit.MILLISECONDS.toNanos(logTimeMillis() - server.log().lastTimeMillis());
+        long idleNanos = (logTimeMillis() - server.log().lastTimeMillis()) * 1_000_000;
         int timeouts = server.log().lastIndex() == transferNoOpIndex ? TRANSFER_RETRY_TIMEOUTS : 1;
         if (idleNanos >= timeouts * server.electionTimeoutNanos()
                 && transferTarget().isNone()
