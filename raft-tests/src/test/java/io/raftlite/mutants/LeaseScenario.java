@@ -82,9 +82,12 @@ final class LeaseScenario {
 
     /** Leadership is transferred, and the leader does not learn the outcome. */
     private void handOver(SimServer old) {
-        List<NodeId> others = cluster.othersThan(old.id());
-        others.forEach(other -> cluster.network().cut(other, old.id()));
-        var unused = old.transfer(others.get(0));
+        long term = old.status().term();
+        SimServer target = cluster.server(cluster.othersThan(old.id()).get(0).value());
+        // Responses of the old term must arrive: an idle leader replicates a no-op before it sends TimeoutNow.
+        cluster.network().drop(message -> message.envelope().to().equals(old.id()) && message.term() > term);
+        var unused = old.transfer(target.id());
+        cluster.awaitUntil("both lead", () -> old.isLeader() && target.isLeader());
     }
 
     private void write(SimServer old) {
