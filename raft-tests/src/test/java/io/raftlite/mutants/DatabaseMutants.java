@@ -1,5 +1,6 @@
 package io.raftlite.mutants;
 
+import static io.raftlite.mutants.Mutant.scripted;
 import static io.raftlite.mutants.Mutant.withDatabase;
 
 import java.util.List;
@@ -55,7 +56,7 @@ final class DatabaseMutants {
                         "holds == 0 ? snapshotIndex : -1",
                         "snapshotIndex",
                         "a copy covers its snapshot"),
-                withDatabase(
+                scripted(
                         "a received state is deleted before it is used",
                         STATE,
                         "store.deleteReceived(applied);",

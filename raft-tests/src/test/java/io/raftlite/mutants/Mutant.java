@@ -28,7 +28,7 @@ record Mutant(
     enum Finder {
         EXPLORATION,
         SIMULATION,
-        /** Scripted simulations of leases, quiescent clusters, and servers that rejoin. */
+        /** Scripted simulations of schedules that are too rare in random runs. */
         SCENARIO,
         /** Simulation with state machines that have a database. */
         DATABASE,

@@ -36,6 +36,11 @@ class ScriptedScenariosTest {
     }
 
     @Test
+    void a_snapshot_of_a_follower_keeps_the_database_that_it_has_just_received() {
+        assertThatNoException().isThrownBy(ReceivedDatabaseScenario::run);
+    }
+
+    @Test
     void a_late_heartbeat_does_not_make_an_outage_count() {
         assertThatNoException().isThrownBy(new TimerScenario()::heartbeatArrivesAfterAnOutage);
     }

@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
  * Searches for a violation within one class loader; only classes of the JDK cross its border.
  *
  * <p>The arguments are a search method and a number: a seed, the index of a scope, or the number of a scripted
- * scenario. Scenario 0 runs the scripts for a rejoining server, for log time, for timers, for quiescence and for a jump; any other
- * number is a seed for lease reads. The result is the violation as text, or the empty text if there is none.
+ * scenario. Scenario 0 runs all scripts that have no seed; any other number is a seed for lease reads.
+ * The result is the violation as text, or the empty text if there is none.
  */
 public final class ViolationSearch implements BiFunction<String, Long, String> {
     static final String SEED = "seed";
@@ -44,6 +44,7 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
         LogTimeScenario.run();
         TimerScenario.run();
         JumpScenario.readThroughout();
+        ReceivedDatabaseScenario.run();
         String rejoined = RejoinScenario.run();
         String violation = rejoined.isEmpty() ? QuiescenceScenario.run() : rejoined;
         return violation.isEmpty() ? JumpScenario.run() : violation;

@@ -19,14 +19,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** {@link WordListMachine} in a database of one file, which each commit replaces. Tests override a method to break a rule. */
-class DurableWordListMachine implements DurableStateMachine {
+public class DurableWordListMachine implements DurableStateMachine {
     final WordListMachine state = new WordListMachine();
     final TreeMap<Long, byte[]> records = new TreeMap<>();
     Path file;
     WordListMachine committed = new WordListMachine();
     private final boolean sendsFiles;
 
-    DurableWordListMachine(boolean sendsFiles) {
+    public DurableWordListMachine(boolean sendsFiles) {
         this.sendsFiles = sendsFiles;
     }
 
