@@ -12,10 +12,12 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +30,22 @@ class LauncherTest {
     @TempDir
     Path directory;
 
+    @TempDir
+    Path programs;
+
+    /** At its low priority, the archive would get no processor time beside other tests. */
+    @BeforeEach
+    void keepPriority() throws IOException {
+        Path nice = Files.writeString(programs.resolve("nice"), "#!/bin/sh\nshift 2\nexec \"$@\"\n");
+        assertThat(nice.toFile().setExecutable(true)).isTrue();
+    }
+
+    private RunningProcess start(List<String> command, Map<String, String> environment) {
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("PATH", programs + ":" + System.getenv("PATH"));
+        return RunningProcess.start(directory, command, all);
+    }
+
     private Path script() throws IOException {
         return Files.copy(RealCluster.root().resolve("raft-node/bin/raft-node"), directory.resolve("raft-node"));
     }
@@ -37,8 +55,7 @@ class LauncherTest {
     }
 
     private int run(Path script, Map<String, String> environment, StringBuilder output) throws InterruptedException {
-        try (RunningProcess process =
-                RunningProcess.start(directory, List.of("sh", script.toString(), "--version"), environment)) {
+        try (RunningProcess process = start(List.of("sh", script.toString(), "--version"), environment)) {
             int exit = process.awaitExit(LIMIT);
             output.append(process.text());
             return exit;
@@ -92,8 +109,8 @@ class LauncherTest {
                     "--id=A",
                     "--in-memory",
                     "--port=" + FreePorts.find(1).get(0));
-            try (RunningProcess first = RunningProcess.start(directory, node);
-                    RunningProcess second = RunningProcess.start(directory, List.of("sh", "raft-node", "--version"))) {
+            try (RunningProcess first = start(node, Map.of());
+                    RunningProcess second = start(List.of("sh", "raft-node", "--version"), Map.of())) {
                 assertThat(second.awaitExit(LIMIT)).as(second.text()).isZero();
                 first.awaitLine("a leader", line -> line.contains("LEADER"));
                 assertThat(first.terminate()).as(first.text()).isZero();
