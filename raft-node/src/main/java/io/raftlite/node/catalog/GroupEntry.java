@@ -107,6 +107,15 @@ public record GroupEntry(
         return founders.containsKey(node) && members.unbound.contains(node) && members.recoveries == 0;
     }
 
+    /**
+     * Returns the open move if a recovery has made voters of its source and its target. To finish it would cost a vote and a copy,
+     * when the group may have only these two. No command of the catalog withdraws it, so it waits until an operator removes the source.
+     */
+    Optional<Move> heldMove() {
+        return move.filter(open ->
+                members.recoveries > 0 && members.voters.contains(open.from) && members.voters.contains(open.to));
+    }
+
     GroupEntry with(Membership otherMembers, Optional<Move> otherMove) {
         return new GroupEntry(name, id, kind, founders, firstIndex, otherMembers, otherMove);
     }

@@ -388,13 +388,10 @@ public final class ReconcilePlanner {
     /**
      * Returns the next membership change of a move: add the target as a learner; then, once it has caught up, promote
      * it and remove the old member in one change.
-     *
-     * <p>A recovery makes voters of both. The removal would then cost a vote and a copy, when the group may have only these two. No
-     * command of the catalog withdraws such a move, so it waits until an operator removes the old member.
      */
     static Optional<List<ConfigurationChange.Step>> nextChange(
             Catalog.State state, Configuration nodes, GroupEntry group, GroupEntry.Move move) {
-        if (group.members().recoveries() > 0 && group.members().voters().containsAll(List.of(move.from(), move.to()))) {
+        if (group.heldMove().isPresent()) {
             return Optional.empty();
         }
         NodeId to = NodeId.of(move.to());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.NodeId;
+import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
 import io.raftlite.node.calls.FakeCallContext;
 import java.time.Duration;
@@ -18,8 +19,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Operations whose read of the catalog takes so long that their group is deleted and created again meanwhile. */
+/** What an operation checks between its read of the catalog and its command. */
 class GroupAdminTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -87,6 +90,24 @@ class GroupAdminTest {
         catalog.firstRead.complete(catalog.state);
 
         assertThatThrownBy(delete::join).hasMessageContaining("created anew");
+        assertThat(catalog.submitted).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"A, B", "B, A", "A, C"})
+    void a_group_whose_move_is_held_refuses_every_move_and_says_what_ends_it(String from, String to) {
+        TreeMap<String, String> nodes = new TreeMap<>(Map.of("A", "http://a:1", "B", "http://b:1"));
+        GroupEntry.Membership recovered =
+                new GroupEntry.Membership("recovered", 1, 5, nodes, new TreeSet<>(nodes.keySet()), new TreeSet<>());
+        catalog.state
+                .groups()
+                .replaceAll((name, group) -> group.with(recovered, Optional.of(new GroupEntry.Move("A", "B"))));
+        catalog.firstRead.complete(catalog.state);
+
+        assertThatThrownBy(admin.move("orders", from, to, WAIT)::join)
+                .cause()
+                .hasMessageContaining("remove its member A")
+                .hasFieldOrPropertyWithValue("reason", Rejected.Reason.CONFLICT);
         assertThat(catalog.submitted).isEmpty();
     }
 
