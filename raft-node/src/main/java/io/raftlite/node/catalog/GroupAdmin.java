@@ -260,13 +260,6 @@ public final class GroupAdmin {
     }
 
     private GroupEntry.Move move(Catalog.State state, GroupEntry group, String from, String to) {
-        group.heldMove().ifPresent(held -> {
-            throw new Rejected(
-                    Rejected.Reason.CONFLICT,
-                    "the move of " + group.name() + " from " + state.name(held.from()) + " to " + state.name(held.to())
-                            + " waits, because both vote since a recovery; give the group at least three voters,"
-                            + " and then remove its member " + state.name(held.from()));
-        });
         // A node that has left the cluster may still be a member of the group, or the target of its move.
         TreeSet<String> known = new TreeSet<>(nodes().keySet());
         known.addAll(group.members().addresses().keySet());
@@ -278,6 +271,14 @@ public final class GroupAdmin {
         if (move.from().equals(move.to())) {
             throw new Rejected(Rejected.Reason.INVALID_CHANGE, "name two different nodes");
         }
+        // A repetition of a held move only waits: its source may be removed already, before the catalog knows that.
+        group.heldMove().filter(held -> !held.equals(move)).ifPresent(held -> {
+            throw new Rejected(
+                    Rejected.Reason.CONFLICT,
+                    "the move of " + group.name() + " from " + state.name(held.from()) + " to " + state.name(held.to())
+                            + " waits, because both vote since a recovery; give the group at least three voters,"
+                            + " and then remove its member " + state.name(held.from()));
+        });
         // A move that is open already can be repeated or canceled.
         if (group.move().isEmpty()) {
             Stream.of(move.from(), move.to())

@@ -134,15 +134,20 @@ public final class FakeCallContext implements CallContext {
     @Override
     public Status status() {
         Status.RoleName role = leader.equals(SELF) ? Status.RoleName.LEADER : Status.RoleName.FOLLOWER;
-        return status(SELF, role, leader, transferTarget);
+        return status(SELF, role, leader, transferTarget, Configuration.EMPTY);
     }
 
     /** Returns the status of a server that knows nothing but its leader. */
     public static Status status(NodeId self, Status.RoleName role, NodeId leader) {
-        return status(self, role, leader, NodeId.NONE);
+        return status(self, role, leader, NodeId.NONE, Configuration.EMPTY);
     }
 
-    private static Status status(NodeId self, Status.RoleName role, NodeId leader, NodeId transferTarget) {
+    public static Status follower(NodeId self, Configuration members) {
+        return status(self, Status.RoleName.FOLLOWER, NodeId.NONE, NodeId.NONE, members);
+    }
+
+    private static Status status(
+            NodeId self, Status.RoleName role, NodeId leader, NodeId transferTarget, Configuration members) {
         return new Status(
                 self,
                 role,
@@ -153,7 +158,7 @@ public final class FakeCallContext implements CallContext {
                 0,
                 0,
                 0,
-                Configuration.EMPTY,
+                members,
                 0,
                 EntryId.ZERO,
                 1,

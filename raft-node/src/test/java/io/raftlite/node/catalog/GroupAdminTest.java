@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.Status;
@@ -19,8 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operation checks between its read of the catalog and its command. */
 class GroupAdminTest {
@@ -38,7 +37,8 @@ class GroupAdminTest {
 
         @Override
         public Status status() {
-            return FakeCallContext.status(NodeId.of("A"), Status.RoleName.FOLLOWER, NodeId.NONE);
+            NodeId self = NodeId.of("A");
+            return FakeCallContext.follower(self, Configuration.ofVoters(List.of(self, NodeId.of("B"))));
         }
 
         @Override
@@ -93,9 +93,8 @@ class GroupAdminTest {
         assertThat(catalog.submitted).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"A, B", "B, A", "A, C"})
-    void a_group_whose_move_is_held_refuses_every_move_and_says_what_ends_it(String from, String to) {
+    @Test
+    void a_held_move_can_be_awaited_but_not_canceled() {
         TreeMap<String, String> nodes = new TreeMap<>(Map.of("A", "http://a:1", "B", "http://b:1"));
         GroupEntry.Membership recovered =
                 new GroupEntry.Membership("recovered", 1, 5, nodes, new TreeSet<>(nodes.keySet()), new TreeSet<>());
@@ -104,11 +103,12 @@ class GroupAdminTest {
                 .replaceAll((name, group) -> group.with(recovered, Optional.of(new GroupEntry.Move("A", "B"))));
         catalog.firstRead.complete(catalog.state);
 
-        assertThatThrownBy(admin.move("orders", from, to, WAIT)::join)
+        assertThatThrownBy(admin.move("orders", "B", "A", WAIT)::join)
                 .cause()
                 .hasMessageContaining("remove its member A")
                 .hasFieldOrPropertyWithValue("reason", Rejected.Reason.CONFLICT);
         assertThat(catalog.submitted).isEmpty();
+        assertThat(admin.move("orders", "A", "B", WAIT)).isCompletedWithValue(false);
     }
 
     @Test
