@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * 1.2 must apply them alike. So the target is checked here, in a linearizable read directly before the command is submitted.
  */
 public final class GroupAdmin {
-    private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     /** During a slower read, the caller may have given up, and a group may have been deleted and created again. */
@@ -117,7 +117,7 @@ public final class GroupAdmin {
             throw new IllegalArgumentException("a kind is named like a group, unlike '" + kind + "'");
         }
         return execute(
-                on,
+                state -> hasNames(state, on),
                 state -> {
                     if (target.mayHaveBeenDeleted(state)) {
                         throw new CatalogChanged(name);
@@ -191,7 +191,7 @@ public final class GroupAdmin {
         }
         String id = ClusterId.of(name + "\n" + UUID.randomUUID()).substring(mark.length()) + mark;
         return read(name, wait)
-                .thenCompose(state -> awaitNames(state, on, deadline(wait)))
+                .thenCompose(state -> awaitReports(state, now -> hasNames(now, on), deadline(wait)))
                 .thenApply(state -> {
                     requireNotFixed(state, name);
                     return entry(name, id, kind, founders(state, name, on), GroupEntry.FROM_BACKUP);
@@ -236,7 +236,7 @@ public final class GroupAdmin {
         Supplier<Optional<GroupEntry.Move>> own =
                 () -> requireNonNull(wanted.get()).move();
         CompletableFuture<Boolean> ended = execute(
-                List.of(from, to),
+                state -> hasNames(state, List.of(from, to)) && fitsMembers(state, name, from, to),
                 state -> {
                     GroupEntry group = finder.apply(state).orElseThrow(() -> notMoved(state, name));
                     GroupEntry.Move move = move(state, group, from, to);
@@ -314,7 +314,7 @@ public final class GroupAdmin {
         Function<Catalog.State, Optional<GroupEntry>> finder = finder(target);
         AtomicBoolean wasFound = new AtomicBoolean();
         return execute(
-                        List.of(),
+                        state -> true,
                         state -> {
                             Optional<GroupEntry> group = finder.apply(state);
                             wasFound.set(group.isPresent()
@@ -369,18 +369,18 @@ public final class GroupAdmin {
     }
 
     /**
-     * @param named the ids or names of the nodes that the operation mentions
+     * @param isComplete whether the catalog has the reports that the operation needs
      * @param command builds the command from the latest state; empty if there is nothing to submit
      */
     private CompletableFuture<Boolean> execute(
-            Collection<String> named,
+            Predicate<Catalog.State> isComplete,
             Function<Catalog.State, Optional<CatalogCommand>> command,
             Predicate<Catalog.State> isDone,
             Duration wait) {
         long deadlineNanos = deadline(wait);
         long startNanos = catalog.nanoTime();
         return read(deadlineNanos)
-                .thenCompose(state -> awaitNames(state, named, deadlineNanos))
+                .thenCompose(state -> awaitReports(state, isComplete, deadlineNanos))
                 // The node may have been paused after the leader had confirmed the read.
                 .thenCompose(state -> isSlow(startNanos) ? read(deadlineNanos) : completedFuture(state))
                 .thenCompose(state -> command.apply(state).map(this::submit).orElseGet(() -> completedFuture(state)))
@@ -408,16 +408,32 @@ public final class GroupAdmin {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** If a name is unknown and some node has not registered its name yet, waits for that, and reads the catalog again. */
-    private CompletableFuture<Catalog.State> awaitNames(
-            Catalog.State state, Collection<String> named, long deadlineNanos) {
-        Set<String> ids = nodes().keySet();
-        Predicate<Catalog.State> isComplete = now -> now.nodes().keySet().containsAll(ids)
-                || named.stream().allMatch(node -> ids.stream()
-                        .anyMatch(id -> id.equals(node) || now.name(id).equals(node)));
+    /** Nodes report their names, and leaders their members, with a delay. Waits briefly for a missing report, and reads again. */
+    private CompletableFuture<Catalog.State> awaitReports(
+            Catalog.State state, Predicate<Catalog.State> isComplete, long deadlineNanos) {
         return isComplete.test(state)
                 ? completedFuture(state)
-                : catalog.await(isComplete, REGISTRATION_TIMEOUT).thenCompose(now -> read(deadlineNanos));
+                : catalog.await(isComplete, REPORT_TIMEOUT).thenCompose(now -> read(deadlineNanos));
+    }
+
+    /** Returns false if a name is unknown, and some node has not registered its name yet. */
+    private boolean hasNames(Catalog.State state, Collection<String> named) {
+        Set<String> ids = nodes().keySet();
+        return state.nodes().keySet().containsAll(ids) || named.stream().allMatch(node -> isAmong(state, node, ids));
+    }
+
+    /** Returns false if the members of a group rule out a move. They may have been changed by hand just before. */
+    private static boolean fitsMembers(Catalog.State state, String name, String from, String to) {
+        return state.group(name)
+                .filter(group -> group.move().isEmpty())
+                .map(GroupEntry::members)
+                .map(members ->
+                        isAmong(state, from, members.addresses().keySet()) != isAmong(state, to, members.voters()))
+                .orElse(true);
+    }
+
+    private static boolean isAmong(Catalog.State state, String node, Collection<String> ids) {
+        return ids.stream().anyMatch(id -> id.equals(node) || state.name(id).equals(node));
     }
 
     /** Submits a command, and returns the catalog after it; fails if it was refused. */

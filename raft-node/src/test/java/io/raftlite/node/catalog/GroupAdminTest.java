@@ -33,6 +33,8 @@ class GroupAdminTest {
         final CompletableFuture<Catalog.State> firstRead = new CompletableFuture<>();
         final List<CatalogCommand> submitted = new ArrayList<>();
         Catalog.State state = withOrders("first");
+        Catalog.State atSubmit = state;
+        Optional<Catalog.State> late = Optional.empty();
         long nowNanos;
 
         @Override
@@ -64,11 +66,13 @@ class GroupAdminTest {
         @Override
         public CompletableFuture<String> submit(CatalogCommand command) {
             submitted.add(command);
+            atSubmit = state;
             return completedFuture("");
         }
 
         @Override
         public CompletableFuture<Catalog.State> await(Predicate<Catalog.State> condition, Duration timeout) {
+            state = late.filter(condition).orElse(state);
             return completedFuture(state);
         }
     }
@@ -91,6 +95,21 @@ class GroupAdminTest {
 
         assertThatThrownBy(delete::join).hasMessageContaining("created anew");
         assertThat(catalog.submitted).isEmpty();
+    }
+
+    @Test
+    void a_move_to_a_node_that_was_just_removed_waits_until_the_catalog_knows_that() {
+        GroupEntry.Membership stale =
+                catalog.state.group("orders").orElseThrow().members();
+        stale.addresses().put("B", "http://b:1");
+        stale.voters().add("B");
+        catalog.late = Optional.of(withOrders("first"));
+        catalog.firstRead.complete(catalog.state);
+
+        var unused = admin.move("orders", "A", "B", WAIT);
+
+        assertThat(catalog.submitted).containsExactly(new CatalogCommand.Move("orders", "A", "B"));
+        assertThat(catalog.atSubmit).isSameAs(catalog.late.orElseThrow());
     }
 
     @Test
