@@ -1,12 +1,32 @@
 package io.raftlite.mutants;
 
 import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Faults in founding logs, in creating, moving and deleting groups, and in restoring and recovering them. */
 final class LifecycleMutants {
     private static final String CATALOG = "node/catalog/";
 
+    /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
+    private static final Map<String, Long> KNOWN_SEEDS = Map.of(
+            "a wiped founder ignores the calls of its members", 64L,
+            "a wiped sole founder keeps its second cluster", 316L,
+            "a create ignores later deletes", 76L,
+            "a new log gets its id after its first commands", 128L,
+            "the catalog ignores the names of fixed groups", 112L,
+            "a removed node keeps its deleted groups", 75L,
+            "a name is used again while its deleted group may serve", 68L,
+            "a majority of the survivors elects the first leader", 395L,
+            "a recovery ignores a move that only the catalog knows", 68L);
+
     private LifecycleMutants() {}
+
+    /** Returns the seed to try first, if there is one. */
+    static LongStream knownSeed(Mutant mutant) {
+        return Stream.ofNullable(KNOWN_SEEDS.get(mutant.name())).mapToLong(Long::longValue);
+    }
 
     static List<Mutant> all() {
         return List.of(

@@ -189,7 +189,8 @@ class MutantsTest {
     }
 
     private static Optional<Detection> runLifecycle(Mutant mutant, LifecycleSeedRunner search, long start) {
-        for (long seed = 1; seed <= 2 * SEEDS; seed++) {
+        LongStream seeds = LongStream.concat(LifecycleMutants.knownSeed(mutant), LongStream.rangeClosed(1, 2 * SEEDS));
+        for (long seed : seeds.toArray()) {
             String violation = search.run(seed, 0).violation();
             if (!violation.isEmpty()) {
                 return Optional.of(caught(mutant, violation, "lifecycle, seed " + seed, start));
