@@ -11,7 +11,7 @@
  *   {@link ClientContext}      what the parts of a client share
  *   {@link SessionWriter}      numbers writes, so that repeated ones are recognised
  *   {@link RequestQueue}       sends all other requests; both are a {@link BoundedSendQueue}
- *   {@link LeaderRequest}      tries one node after the other until one responds
+ *   {@code LeaderRequest}      tries one node after the other until one responds
  *   {@link BackupClient}       sends and receives backups
  * Groups
  *   {@link GroupRequests}      lists them; {@link GroupChanges} creates, moves and deletes one
@@ -26,6 +26,7 @@
  *
  * <p>Below this package, {@code batch} sends commands to one node, and {@code http} all other requests. Both are internal.
  */
+// LeaderRequest has no link: Javadoc 17 crashes at a link to a class that implements an interface of a hidden package.
 @NullMarked
 package io.raftlite.client;
 
