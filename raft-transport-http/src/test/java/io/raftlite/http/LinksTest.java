@@ -29,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes with several groups each. */
@@ -75,6 +76,7 @@ class LinksTest {
     }
 
     @Test
+    @Tag("jvm")
     void all_groups_share_two_connections_and_a_few_threads() throws InterruptedException {
         Set<Thread> ofEarlierTests = Thread.getAllStackTraces().keySet();
         List<Group> groups = groups(MANY);
@@ -155,6 +157,7 @@ class LinksTest {
     }
 
     @Test
+    @Tag("long")
     void the_oldest_link_that_no_group_uses_ends_when_there_are_too_many() throws InterruptedException {
         List<Caller> callers = new ArrayList<>();
         try {
@@ -349,13 +352,28 @@ class LinksTest {
             group.a.send(timeoutNow(group.a, group.b, 2));
             group.a.transport().close();
         });
-        here.links.close();
 
         for (Group group : groups) {
             assertThat(Await.next(group.b.received)).isEqualTo(heartbeat(group.a, group.b, 1));
             assertThat(Await.next(group.b.received)).isEqualTo(timeoutNow(group.a, group.b, 2));
             assertThat(Await.next(group.b.disconnected)).isEqualTo(group.a.id());
         }
+    }
+
+    /** One group sends too little for a probe, whose response would reset the closed connection and drop its last bytes. */
+    @Test
+    void what_a_process_sends_before_it_ends_still_arrives() throws InterruptedException {
+        Group group = new Group("last").start();
+        group.a.send(heartbeat(group.a, group.b, 1));
+        Await.next(group.a.received);
+
+        group.a.send(timeoutNow(group.a, group.b, 2));
+        group.a.transport().close();
+        here.links.close();
+
+        assertThat(Await.next(group.b.received)).isEqualTo(heartbeat(group.a, group.b, 1));
+        assertThat(Await.next(group.b.received)).isEqualTo(timeoutNow(group.a, group.b, 2));
+        assertThat(Await.next(group.b.disconnected)).isEqualTo(group.a.id());
     }
 
     @Test

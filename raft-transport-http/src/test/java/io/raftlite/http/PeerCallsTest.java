@@ -120,6 +120,9 @@ class PeerCallsTest {
 
     @Test
     void a_call_that_is_canceled_while_it_waits_for_a_slot_has_certainly_done_nothing() {
+        // A call on a link needs no slot, and is sent as soon as the link is open.
+        caller.wire = Wire.JSON;
+        caller.join(called);
         called.serve((from, call, memory) -> new CompletableFuture<>(), results);
         // One group alone cannot take all slots.
         for (int i = 0; i < CallLimiter.MAX_PER_NODE; i++) {
