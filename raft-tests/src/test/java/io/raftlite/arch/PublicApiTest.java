@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares the public API of each module with its {@code api.txt}.
  *
  * <p>All public types in the packages for programs are promised; in other packages, those types that the file names.
- * A new type fails the test until somebody adds its line to the file; the test adds the members.
+ * A new type fails the test until somebody adds its line to the file. New members fail it until
+ * {@code -Draft.api.rewrite} has added theirs.
  */
 class PublicApiTest {
     private static final Set<String> PACKAGES = Set.of(
@@ -81,11 +82,16 @@ class PublicApiTest {
                         "A public type here is promised to programs for good. Make it package-private, or add its line to %s",
                         file)
                 .noneMatch(line -> TYPE.matcher(line).find() && !types.contains(type(line)));
-        if (!more.isEmpty()) {
+        if (Boolean.getBoolean("raft.api.rewrite")) {
             Files.write(file, today);
-            System.out.println("new to programs, and promised from now on; commit " + file + ":");
-            more.forEach(System.out::println);
+            return;
         }
+        assertThat(more)
+                .as(
+                        "This is new to programs. To promise it for good, add it to %s:%n"
+                                + "mvn test -Dtest=PublicApiTest -Draft.api.rewrite",
+                        file)
+                .isEmpty();
     }
 
     /** The other modules export only their API, or have no other public types. */
