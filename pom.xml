@@ -46,30 +46,33 @@
         <!-- All lints, less two: "processing" complains about every annotation that no processor claims, and "serial"
              asks for a serialVersionUID in every exception although nothing here is serialized. -->
         <javac.lint>-Xlint:all,-processing,-serial</javac.lint>
-        <!-- Doc comments must be well formed; "missing" would demand a tag for every parameter. -->
-        <javac.doclint>-Xdoclint:all,-missing</javac.doclint>
-        <!-- The profile "full" has all checks of Error Prone, also for the tests, and looks at the format of every file. That
-             doubles the time of a build, so every other one checks what may be null. DefaultLocale: names of files and
-             numbers in them must be the same in every country. -->
-        <errorprone.checks>-XepDisableAllChecks</errorprone.checks>
-        <errorprone.main>-Xplugin:ErrorProne ${errorprone.checks} -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlite</errorprone.main>
+        <!-- The profile "full" adds these checks, and looks at the format of every file. They triple the time of the compiler. -->
+        <javac.doclint />
+        <errorprone.main />
         <errorprone.test />
 
         <!-- The commit whose files need no check of their format. -->
         <format.since>NONE</format.since>
 
-        <!-- A module whose tests went missing must not pass. A module without any tests yet sets this to false. -->
-        <tests.required>true</tests.required>
-        <!-- Tests that take long have the tag "long", and run in the profile "full" alone. Those with another of these
-             tags need more than Java and Maven, and have a profile of that name in raft-tests. -->
-        <tests.special>browser | spec | disks | namespaces | mixed | wine | deploy | clients | libraries | kills</tests.special>
-        <tests.excluded>long | ${tests.special}</tests.excluded>
-        <tests.only />
-        <!-- How many test classes run at a time: many wait for other processes, or for each other's messages. -->
-        <tests.forks>4</tests.forks>
+        <!-- Tests without a tag run in the phase "test", side by side in one JVM. Tests with a tag run in the phase
+             "integration-test", one at a time in each JVM:
+               jvm   starts a JVM, or observes or changes the whole of its own: loggers, threads, locale, limits
+               long  runs in the profile "full"; those that also have the tag "search" only compute, and .ci/run gives
+                     them a JVM with the second compiler
+             The special tags have profiles of their own. -->
+        <tests.special>browser | clients | deploy | disks | installation | kills | libraries | mixed | mutants | namespaces | spec | ui | wine</tests.special>
+        <tests.usual>!(long | ${tests.special})</tests.usual>
+        <!-- Selects the tests, as a tag expression of JUnit. -->
+        <tests.tags>${tests.usual}</tests.tags>
+        <!-- How many classes without a tag run at a time. Many wait for timeouts, and threads share the compiled code. -->
+        <tests.threads>8</tests.threads>
+        <!-- How many JVMs run the tests with a tag; in raft-tests, most of these wait for a cluster of processes. -->
+        <tests.forks>1</tests.forks>
+        <tests.clusters>3</tests.clusters>
         <!-- Most test classes end before Java's second compiler pays: without it they take half the processor time. The
              others save a tenth of what is left: a collector with one thread, and no verification of classes. -->
-        <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.compiler>
+        <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.compiler>
+        <tests.heap>1g</tests.heap>
         <!-- A module that uses Mockito sets this to its agent; see maven-dependency-plugin below. -->
         <tests.agent />
 
@@ -293,6 +296,7 @@
                     <artifactId>maven-compiler-plugin</artifactId>
                     <version>3.16.0</version>
                     <configuration>
+                        <proc>none</proc>
                         <compilerArgs>
                             <arg>${javac.lint}</arg>
                             <arg>${javac.doclint}</arg>
@@ -304,18 +308,6 @@
                                  short command. -->
                             <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>
-                        <annotationProcessorPaths>
-                            <path>
-                                <groupId>com.google.errorprone</groupId>
-                                <artifactId>error_prone_core</artifactId>
-                                <version>${errorprone.version}</version>
-                            </path>
-                            <path>
-                                <groupId>com.uber.nullaway</groupId>
-                                <artifactId>nullaway</artifactId>
-                                <version>${nullaway.version}</version>
-                            </path>
-                        </annotationProcessorPaths>
                     </configuration>
                     <executions>
                         <execution>
@@ -342,9 +334,10 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <version>3.6.1</version>
                     <configuration>
-                        <failIfNoTests>${tests.required}</failIfNoTests>
-                        <groups>${tests.only}</groups>
-                        <excludedGroups>${tests.excluded}</excludedGroups>
+                        <!-- Most modules have none of the selected tests; require-tests.bsh judges the whole build. -->
+                        <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                        <!-- The same on every machine; and the longest classes do not come last. -->
+                        <runOrder>reversealphabetical</runOrder>
                         <trimStackTrace>false</trimStackTrace>
                         <properties>
                             <!-- Ends a test that hangs. No other limit belongs on a test: machines are busy. -->
@@ -352,11 +345,37 @@
                         </properties>
                         <!-- Tests run on the class path, as most applications do. -->
                         <useModulePath>false</useModulePath>
-                        <!-- Tests that run at the same time take their ports from ranges of their own. Only here does
-                             Surefire know the number of the process. -->
-                        <argLine>-Xmx768m -Dfile.encoding=UTF-8 -Draft.fork=${surefire.forkNumber} ${tests.compiler} ${tests.agent}</argLine>
-                        <forkCount>${tests.forks}</forkCount>
+                        <!-- A heap or metaspace that must grow stops all nodes of the JVM for an election timeout.
+                             The keys of test certificates need no protection, which would take a tenth of the time. -->
+                        <argLine>-Xms${tests.heap} -Xmx${tests.heap} -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -Dfile.encoding=UTF-8 -Dtests.appender=file -Dkeystore.pkcs12.keyPbeIterationCount=1 ${tests.compiler} ${tests.agent}</argLine>
                     </configuration>
+                    <executions>
+                        <execution>
+                            <id>default-test</id>
+                            <configuration>
+                                <groups>none() &amp; (${tests.tags})</groups>
+                                <systemPropertyVariables>
+                                    <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                                    <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+                                    <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+                                    <junit.jupiter.execution.parallel.config.fixed.parallelism>${tests.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+                                    <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${tests.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+                                </systemPropertyVariables>
+                            </configuration>
+                        </execution>
+                        <execution>
+                            <id>tagged</id>
+                            <phase>integration-test</phase>
+                            <goals>
+                                <goal>test</goal>
+                            </goals>
+                            <configuration>
+                                <groups>any() &amp; (${tests.tags})</groups>
+                                <forkCount>${tests.forks}</forkCount>
+                                <reportsDirectory>${project.build.directory}/surefire-reports/tagged</reportsDirectory>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
 
                 <plugin>
@@ -484,6 +503,30 @@
                 </executions>
             </plugin>
             <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <version>3.6.1</version>
+                <configuration>
+                    <source>source(session.request.multiModuleProjectDirectory + "/.mvn/require-tests.bsh");</source>
+                </configuration>
+                <executions>
+                    <execution>
+                        <id>require-tests</id>
+                        <phase>test</phase>
+                        <goals>
+                            <goal>bsh-property</goal>
+                        </goals>
+                    </execution>
+                    <execution>
+                        <id>require-tagged-tests</id>
+                        <phase>verify</phase>
+                        <goals>
+                            <goal>bsh-property</goal>
+                        </goals>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-source-plugin</artifactId>
                 <version>3.4.0</version>
@@ -505,6 +548,9 @@
                     <lineEndings>UNIX</lineEndings>
                     <ratchetFrom>${format.since}</ratchetFrom>
                     <java>
+                        <includes>
+                            <include>src/*/java/**/*.java</include>
+                        </includes>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>
                         </palantirJavaFormat>
@@ -542,16 +588,157 @@
             </properties>
         </profile>
         <profile>
-            <!-- All tests that need nothing but Java and Maven, and Error Prone on the tests themselves. -->
+            <!-- All tests that need nothing but Java and Maven, and all checks of the compiler and of the format. -->
             <id>full</id>
             <properties>
-                <tests.excluded>${tests.special}</tests.excluded>
-                <errorprone.checks />
+                <tests.tags>!(${tests.special})</tests.tags>
+                <tests.forks>4</tests.forks>
+                <!-- Doc comments must be well formed; "missing" would demand a tag for every parameter. -->
+                <javac.doclint>-Xdoclint:all,-missing</javac.doclint>
+                <!-- DefaultLocale: names of files and numbers in them must be the same in every country. -->
+                <errorprone.main>-Xplugin:ErrorProne -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftlite</errorprone.main>
                 <format.since>NONE</format.since>
                 <!-- Benchmarks generate their harness; it is not ours to fix. -->
                 <errorprone.test>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepExcludedPaths:.*/generated-test-sources/.*</errorprone.test>
             </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <annotationProcessorPaths>
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${errorprone.version}</version>
+                                </path>
+                                <path>
+                                    <groupId>com.uber.nullaway</groupId>
+                                    <artifactId>nullaway</artifactId>
+                                    <version>${nullaway.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
+        <profile>
+            <!-- -Dtest=NAME runs all tests of that class, whatever their tags. -->
+            <id>named-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <tests.tags>any() | none()</tests.tags>
+            </properties>
+        </profile>
+
+        <!-- Each of these profiles runs only its own tests. raft-tests adds what some of them need. -->
+        <profile>
+            <!-- Opens pages in a headless Chromium, if there is one. -->
+            <id>browser</id>
+            <properties>
+                <tests.tags>browser</tests.tags>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Twenty minutes of faults on real processes. -->
+            <id>chaos</id>
+            <properties>
+                <tests.tags>nemesis</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Generates clients from openapi.json, and runs them. -->
+            <id>clients</id>
+            <properties>
+                <tests.tags>clients</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Checks the files of raft-node/deploy with the tools that read them. -->
+            <id>deploy</id>
+            <properties>
+                <tests.tags>deploy</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Full disks and power cuts, on file systems that are mounted as root. -->
+            <id>disks</id>
+            <properties>
+                <tests.tags>disks</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The commands that build and install for a user, in a clone, and projects that use the result. -->
+            <id>installation</id>
+            <properties>
+                <tests.tags>installation</tests.tags>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Nodes and client beside old versions of their libraries. -->
+            <id>libraries</id>
+            <properties>
+                <tests.tags>libraries</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Nodes of this version and of an earlier one in one cluster. -->
+            <id>mixed</id>
+            <properties>
+                <tests.tags>mixed</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Requires that the tests detect each deliberate fault. -->
+            <id>mutants</id>
+            <properties>
+                <tests.tags>mutants</tests.tags>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Lost packets between real addresses, in network namespaces that are made as root. -->
+            <id>namespaces</id>
+            <properties>
+                <tests.tags>namespaces</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Runs the model checker on the specification, and on traces of the simulator. -->
+            <id>spec</id>
+            <properties>
+                <tests.tags>spec</tests.tags>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Opens the dashboard in an installed Chromium. -->
+            <id>ui</id>
+            <properties>
+                <tests.tags>ui</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+        <profile>
+            <!-- Runs the jars on a JDK for Windows, under Wine: -Draft.windows.jdk=DIR. -->
+            <id>wine</id>
+            <properties>
+                <tests.tags>wine</tests.tags>
+                <tests.clusters>1</tests.clusters>
+            </properties>
+        </profile>
+
         <profile>
             <!-- For those who use the libraries: -Dmaven.test.skip builds no tests, leaves all checks out, and adds archives
                  of the documentation to what "install" installs. -->
@@ -562,7 +749,6 @@
                 </property>
             </activation>
             <properties>
-                <errorprone.main />
                 <spotless.check.skip>true</spotless.check.skip>
             </properties>
             <build>

@@ -134,23 +134,51 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <annotationProcessorPaths combine.children="append">
-                        <path>
-                            <groupId>org.openjdk.jmh</groupId>
-                            <artifactId>jmh-generator-annprocess</artifactId>
-                            <version>${jmh.version}</version>
-                        </path>
-                    </annotationProcessorPaths>
-                </configuration>
+                <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <proc combine.self="override" />
+                            <annotationProcessorPaths combine.children="append">
+                                <path>
+                                    <groupId>org.openjdk.jmh</groupId>
+                                    <artifactId>jmh-generator-annprocess</artifactId>
+                                    <version>${jmh.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- For the tests of raft-node and of raft-tests. -->
+                        <id>shared-test-sources</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>
+                                <source>../raft-node/src/shared-test/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <!-- The longest classes do not come last then, when the second process has nothing left to do. -->
-                    <runOrder>reversealphabetical</runOrder>
-                </configuration>
+                <executions>
+                    <execution>
+                        <id>tagged</id>
+                        <configuration>
+                            <forkCount>${tests.clusters}</forkCount>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -167,31 +195,9 @@
     </build>
 
     <profiles>
+        <!-- The parent describes the profiles that have no comment here. -->
         <profile>
-            <!-- Opens the page of a run in a headless Chromium, if there is one. -->
-            <id>browser</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>browser</tests.only>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Runs the jars on a JDK for Windows, under Wine: mvn verify -Pwine -Draft.windows.jdk=DIR. -->
-            <id>wine</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>wine</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Opens the page of a cluster in an installed Chromium: mvn verify -Pui; of this module nothing else is run. -->
             <id>ui</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>ui</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
             <dependencies>
                 <dependency>
                     <groupId>com.microsoft.playwright</groupId>
@@ -212,9 +218,9 @@
                         <!-- These tests need a library that no other build should have to fetch. -->
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>build-helper-maven-plugin</artifactId>
-                        <version>3.6.1</version>
                         <executions>
                             <execution>
+                                <id>ui</id>
                                 <goals>
                                     <goal>add-test-source</goal>
                                 </goals>
@@ -239,12 +245,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Runs the model checker on the specification, and on traces of the simulator; see .github/docs/specification.md. -->
             <id>spec</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>spec</tests.only>
-            </properties>
             <dependencies>
                 <dependency>
                     <groupId>de.hhu.stups</groupId>
@@ -255,13 +256,7 @@
             </dependencies>
         </profile>
         <profile>
-            <!-- Twenty minutes of faults on real processes: mvn verify -Pchaos; of this module nothing else is run. -->
             <id>chaos</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>nemesis</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -278,22 +273,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Nodes of this version and of an earlier one in one cluster: mvn verify -Pmixed; nothing else here. -->
-            <id>mixed</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>mixed</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Full disks and power cuts, on file systems that are mounted as root: mvn verify -Pdisks; nothing else here. -->
             <id>disks</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>disks</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -310,31 +290,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Checks the files of raft-node/deploy with the tools that they are for: mvn verify -Pdeploy; nothing else here. -->
-            <id>deploy</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>deploy</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Generates clients from openapi.json and runs them: mvn verify -Pclients; nothing else here. -->
-            <id>clients</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>clients</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Nodes and client beside old versions of their libraries: mvn verify -Plibraries; nothing else here. -->
             <id>libraries</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>libraries</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -379,13 +335,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Lost packets between real addresses, in network namespaces that are made as root: mvn verify -Pnamespaces. -->
             <id>namespaces</id>
-            <properties>
-                <tests.excluded />
-                <tests.only>namespaces</tests.only>
-                <tests.forks>1</tests.forks>
-            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -436,8 +386,10 @@
             <!-- Explores further, to the depths that .github/docs/exploration.md names: minutes, and a heap of up to 6 GiB. -->
             <id>exhaustive</id>
             <properties>
-                <tests.excluded>${tests.special}</tests.excluded>
-                <tests.forks>1</tests.forks>
+                <tests.tags>!(${tests.special})</tests.tags>
+                <tests.clusters>1</tests.clusters>
+                <tests.heap>6g</tests.heap>
+                <tests.compiler />
             </properties>
             <build>
                 <plugins>
@@ -445,7 +397,11 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
-                            <argLine>-Xmx6g -Dfile.encoding=UTF-8 -Draft.exhaustive=true -Draft.seeds=8000 -Draft.kills=20</argLine>
+                            <systemPropertyVariables>
+                                <raft.exhaustive>true</raft.exhaustive>
+                                <raft.seeds>8000</raft.seeds>
+                                <raft.kills>20</raft.kills>
+                            </systemPropertyVariables>
                         </configuration>
                     </plugin>
                 </plugins>

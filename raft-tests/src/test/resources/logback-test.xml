@@ -5,7 +5,14 @@
       <pattern>%d{HH:mm:ss.SSS} %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Tests provoke errors, so Surefire chooses this file. The processes that tests start write to their console. -->
+  <appender name="file" class="ch.qos.logback.core.FileAppender">
+    <file>target/test.log</file>
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %msg%n</pattern>
+    </encoder>
+  </appender>
   <root level="ERROR">
-    <appender-ref ref="console"/>
+    <appender-ref ref="${tests.appender:-console}"/>
   </root>
 </configuration>

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The log lines of a server while nothing changes. */
+@Tag("jvm")
 class ServerLoggerTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Raft.class);
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();

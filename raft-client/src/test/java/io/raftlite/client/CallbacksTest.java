@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ class CallbacksTest {
 
     /** Java has one thread for the timeouts of all futures. */
     @Test
+    @Tag("jvm")
     void one_may_block_the_timeouts_of_java() throws Exception {
         CompletableFuture.delayedExecutor(0, TimeUnit.MILLISECONDS, Runnable::run)
                 .execute(() -> await(released));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The log lines for committed entries. */
+@Tag("jvm")
 class CommitLoggerTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(Replica.class);
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();

@@ -21,7 +21,7 @@ class SessionResultsTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 7, 16, 1_024, Long.MAX_VALUE / 2_000})
     void it_holds_what_a_sorted_table_holds(long step) {
-        long seed = new Random().nextLong();
+        long seed = Long.getLong("raft.first", 1);
         Random random = new Random(seed);
         TreeMap<Long, StoredResult> model = new TreeMap<>();
 

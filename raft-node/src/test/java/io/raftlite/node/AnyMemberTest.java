@@ -7,6 +7,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.net.URI;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +44,7 @@ class AnyMemberTest {
     void start(@TempDir Path directory) throws Exception {
         data = directory;
         for (String id : List.of("A", "B", "C")) {
-            members.put(id, URI.create("http://127.0.0.1:" + OneNode.freePort()));
+            members.put(id, URI.create("http://127.0.0.1:" + FreePorts.next()));
         }
         for (String id : members.keySet()) {
             start(id);
@@ -52,8 +54,6 @@ class AnyMemberTest {
     private void start(String id) throws NodeException {
         NodeConfig config = NodeConfig.builder("sums", id, members)
                 .data(data.resolve(id))
-                .heartbeat(Duration.ofMillis(30))
-                .electionTimeout(Duration.ofMillis(200))
                 .priority(id.equals(FOLLOWER) ? 0 : 100)
                 .build();
         nodes.put(id, RaftNode.start(config, new Sum()));
@@ -110,6 +110,7 @@ class AnyMemberTest {
     }
 
     @Test
+    @Tag("long")
     void a_client_has_half_of_the_sessions_at_most_under_the_next_leader_too() throws Exception {
         for (int i = 0; i < 4; i++) {
             RaftNode leader = leader();

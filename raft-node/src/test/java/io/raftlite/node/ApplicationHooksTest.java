@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ApplicationHooksTest {
@@ -321,6 +322,7 @@ class ApplicationHooksTest {
     }
 
     @RepeatedTest(200)
+    @Tag("long")
     void a_task_may_end_all_tasks_and_is_not_interrupted_itself() throws Exception {
         reactions.publish(leader(5, 10));
         reactions.whileLeading(this::untilInterrupted);
@@ -391,6 +393,7 @@ class ApplicationHooksTest {
 
     /** Which of the two threads is faster differs from run to run. */
     @RepeatedTest(200)
+    @Tag("long")
     void a_listener_may_end_all_listeners_and_is_not_interrupted_itself() throws Exception {
         reactions.onChange(status -> {
             reactions.endListeners();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.backup.Backup;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -18,7 +18,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +25,16 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A backup that the state machine cannot use is refused before its first command. */
+@Execution(ExecutionMode.CONCURRENT)
 class BackupTrialTest {
 
     private static final long NEWER = 13;
@@ -103,7 +106,6 @@ class BackupTrialTest {
     private RaftNode start(String id, Map<String, URI> members, StateMachine machine) throws NodeException {
         NodeConfig config = NodeConfig.builder("sum", id, members)
                 .data(directory.resolve(id))
-                .electionTimeout(Duration.ofMillis(300))
                 .build();
         nodes.add(RaftNode.start(config, machine));
         return nodes.get(nodes.size() - 1);
@@ -112,7 +114,7 @@ class BackupTrialTest {
     private static Map<String, URI> members(String... ids) {
         Map<String, URI> members = new TreeMap<>();
         for (String id : ids) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         return members;
     }
@@ -246,6 +248,7 @@ class BackupTrialTest {
 
     @ParameterizedTest
     @MethodSource("failures")
+    @Tag("long")
     void a_member_with_an_older_program_halts_and_takes_the_backup_after_its_upgrade(Throwable failure)
             throws Exception {
         Map<String, URI> members = members("A", "B", "C");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.http.Links;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -61,7 +62,7 @@ class CaRotationTest {
         Files.writeString(directory.resolve("A.key"), own.privateKeyPkcs8Pem());
         Files.writeString(directory.resolve("A.pem"), own.certificatePem());
         Files.writeString(directory.resolve("ca.pem"), OLD.certificatePem() + NEW.certificatePem());
-        port = OneNode.freePort();
+        port = FreePorts.next();
     }
 
     private void removeOldCa() throws IOException {

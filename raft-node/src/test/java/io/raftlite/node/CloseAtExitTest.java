@@ -2,14 +2,16 @@ package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("jvm")
 class CloseAtExitTest {
     /** A program that ends while its nodes lead. */
     static final class Program {
@@ -52,7 +54,7 @@ class CloseAtExitTest {
                         "-cp",
                         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                         Program.class.getName(),
-                        String.valueOf(OneNode.freePort()))
+                        String.valueOf(FreePorts.next()))
                 .redirectErrorStream(true)
                 .start();
         try {

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.node.api.FakeLeader;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,11 +23,9 @@ class CommonVersionTest {
     }
 
     private static NodeConfig config() {
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         return NodeConfig.builder("numbers", "A", Map.of("A", address))
                 .inMemory()
-                .heartbeat(Duration.ofMillis(20))
-                .electionTimeout(Duration.ofMillis(100))
                 .build();
     }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.RaftException;
 import io.raftlite.node.backup.Backup;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a state machine and its clients observe after a restore. Each request goes through a follower. */
+@Tag("long")
 class ContinueAfterRestoreTest {
     private static final long OLD_INDEX = 5_000_000;
     private static final long OLD_MILLIS = Duration.ofDays(30).toMillis();
@@ -47,7 +49,7 @@ class ContinueAfterRestoreTest {
     /** Starts two nodes, so that every commit needs both, and returns the follower. */
     private RaftNode start(boolean hasDatabase) throws Exception {
         for (String id : List.of("A", "B")) {
-            members.computeIfAbsent(id, same -> URI.create("http://localhost:" + OneNode.freePort()));
+            members.computeIfAbsent(id, same -> URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : members.keySet()) {
             StateMachine machine = hasDatabase ? new DurableSum(true) : new Sum();

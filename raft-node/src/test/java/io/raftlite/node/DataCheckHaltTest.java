@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ class DataCheckHaltTest {
             throws Exception {
         Map<String, URI> members = new TreeMap<>();
         for (String id : new String[] {"A", "B", "C"}) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         NodeConfig watched = config(members, "C", directory)
                 .checkData(Duration.ofMillis(100))
@@ -78,7 +78,7 @@ class DataCheckHaltTest {
     void a_member_whose_data_has_gone_wrong_does_not_keep_the_lead(@TempDir Path directory) throws Exception {
         Map<String, URI> members = new TreeMap<>();
         for (String id : new String[] {"A", "B", "C"}) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         NodeConfig watched =
                 config(members, "C", directory).checkData(Duration.ofDays(1)).build();

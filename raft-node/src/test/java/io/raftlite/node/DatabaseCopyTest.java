@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ class DatabaseCopyTest {
     }
 
     private NodeConfig config() {
-        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
+        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + FreePorts.next()));
         return NodeConfig.builder("sums", "A", members)
                 .data(directory.resolve("data"))
                 .build();

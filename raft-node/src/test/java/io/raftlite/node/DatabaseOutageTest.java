@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Status;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -55,7 +55,7 @@ class DatabaseOutageTest {
                 return super.copyTo(copy);
             }
         };
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         try (ServerSocket relay = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             threads.execute(() -> accept(relay, port));
             URI address = URI.create("http://127.0.0.1:" + relay.getLocalPort());
@@ -63,7 +63,7 @@ class DatabaseOutageTest {
                     .listen("127.0.0.1", port)
                     .data(directory.resolve("A"))
                     .build();
-            NodeConfig joiner = NodeConfig.joining("B", URI.create("http://127.0.0.1:" + OneNode.freePort()), address)
+            NodeConfig joiner = NodeConfig.joining("B", URI.create("http://127.0.0.1:" + FreePorts.next()), address)
                     .data(directory.resolve("B"))
                     .build();
             try (RaftNode a = RaftNode.start(founder, new DurableSum(true))) {

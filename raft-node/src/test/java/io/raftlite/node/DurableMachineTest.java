@@ -12,7 +12,7 @@ import io.raftlite.node.backup.Backup;
 import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.OfflineData;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -33,9 +33,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Execution(ExecutionMode.CONCURRENT)
 class DurableMachineTest {
     private static final Origin KEY = new Origin.Keyed("once");
 
@@ -46,13 +49,11 @@ class DurableMachineTest {
 
     @BeforeEach
     void choosePort() throws IOException {
-        address = URI.create("http://localhost:" + OneNode.freePort());
+        address = URI.create("http://localhost:" + FreePorts.next());
     }
 
     private NodeConfig.Builder config(String data) {
-        return NodeConfig.builder("sum", "A", Map.of("A", address))
-                .data(directory.resolve(data))
-                .electionTimeout(Duration.ofMillis(200));
+        return NodeConfig.builder("sum", "A", Map.of("A", address)).data(directory.resolve(data));
     }
 
     private RaftNode start(DurableSum sum) throws NodeException {
@@ -118,6 +119,7 @@ class DurableMachineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void a_new_member_gets_the_database_and_the_results_after_the_snapshot(boolean hasFiles) throws Exception {
         DurableSum leader = new DurableSum(hasFiles);
         DurableSum joiner = new DurableSum(hasFiles);
@@ -165,6 +167,7 @@ class DurableMachineTest {
     }
 
     @Test
+    @Tag("long")
     void a_sole_survivor_keeps_a_database_that_is_ahead_of_its_log() throws Exception {
         NodeConfig standby = joining();
         try (RaftNode a = start(new DurableSum(true))) {
@@ -224,7 +227,7 @@ class DurableMachineTest {
     }
 
     private NodeConfig joining() throws IOException {
-        return NodeConfig.joining("B", URI.create("http://localhost:" + OneNode.freePort()), address)
+        return NodeConfig.joining("B", URI.create("http://localhost:" + FreePorts.next()), address)
                 .data(directory.resolve("B"))
                 .build();
     }

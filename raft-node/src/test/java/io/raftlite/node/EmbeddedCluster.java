@@ -1,6 +1,6 @@
 package io.raftlite.node;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.undertow.Undertow;
@@ -68,7 +68,7 @@ final class EmbeddedCluster implements AutoCloseable {
     EmbeddedCluster(Duration electionTimeout) throws IOException, NodeException {
         Map<String, URI> members = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : members.keySet()) {
             Numbers machine = new Numbers();

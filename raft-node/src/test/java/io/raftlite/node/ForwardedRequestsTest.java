@@ -3,7 +3,7 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +52,7 @@ class ForwardedRequestsTest {
                 "ops admin " + hash("ops") + "\nci write app/ " + hash("ci")
                         + "\nweb read cert:web\nnode admin cert:A\n");
         for (String name : List.of("A", "B", "C")) {
-            MEMBERS.put(name, URI.create("https://localhost:" + OneNode.freePort()));
+            MEMBERS.put(name, URI.create("https://localhost:" + FreePorts.next()));
         }
         for (String name : MEMBERS.keySet()) {
             HeldCertificate own =
@@ -169,7 +169,7 @@ class ForwardedRequestsTest {
 
     @Test
     void only_the_http_api_of_members_can_be_named() throws IOException {
-        assertThat(send("ops", get("/api/v1/forward/localhost:" + OneNode.freePort() + "/groups")))
+        assertThat(send("ops", get("/api/v1/forward/localhost:" + FreePorts.next() + "/groups")))
                 .contains("knows no member");
         for (String path : List.of("/raft/link", "/groups/orders/pre_vote", at("C") + "/groups")) {
             assertThat(send("ops", get(at("B") + path))).contains("with a path of the HTTP API");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import java.io.InputStream;
 import java.net.URI;
@@ -20,10 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The kinds, listeners and pages that a program gives to a node of groups, and what the node does if they fail. */
+@Tag("long")
 class GroupKindsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -35,7 +37,7 @@ class GroupKindsTest {
 
     @BeforeEach
     void chooseAddress() throws Exception {
-        url = URI.create("http://localhost:" + OneNode.freePort());
+        url = URI.create("http://localhost:" + FreePorts.next());
     }
 
     @AfterEach

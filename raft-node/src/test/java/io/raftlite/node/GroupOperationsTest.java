@@ -9,7 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.ConfigurationChange.Add;
 import io.raftlite.ConfigurationChange.Remove;
 import io.raftlite.NodeId;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class GroupOperationsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -46,7 +47,7 @@ class GroupOperationsTest {
     }
 
     private static URI address() throws IOException {
-        return URI.create("http://localhost:" + OneNode.freePort());
+        return URI.create("http://localhost:" + FreePorts.next());
     }
 
     private void start(String id) throws Exception {
@@ -54,9 +55,7 @@ class GroupOperationsTest {
                 ? NodeConfig.builder("shop", id, founders)
                 : NodeConfig.joining(id, address(), founders.get("A"));
         // With this first index, a new member gets a snapshot.
-        config.data(directory.resolve(id))
-                .electionTimeout(Duration.ofMillis(300))
-                .firstIndex(1_000);
+        config.data(directory.resolve(id)).firstIndex(1_000);
         nodes.put(
                 id,
                 RaftGroups.builder(config.build())
@@ -88,7 +87,6 @@ class GroupOperationsTest {
     }
 
     @Test
-    @Tag("long")
     void the_catalog_takes_a_snapshot_long_before_its_log_is_large() throws Exception {
         CompletableFuture<?>[] repeats = new CompletableFuture<?>[600];
         Arrays.setAll(repeats, unused -> nodes.get("A").create("orders", "sum", Set.of("A"), WAIT));
@@ -103,7 +101,6 @@ class GroupOperationsTest {
     }
 
     @Test
-    @Tag("long")
     void a_move_that_is_canceled_fails() throws Exception {
         done(nodes.get("A").create("orders", "sum", Set.of("A", "B"), WAIT));
         nodes.get("C").close();
@@ -191,7 +188,6 @@ class GroupOperationsTest {
     }
 
     @Test
-    @Tag("long")
     void a_node_that_was_down_during_a_delete_takes_part_in_the_new_group_and_not_in_the_old_one() throws Exception {
         done(nodes.get("A").create("orders", "sum", Set.of(), WAIT));
         assertThat(add("C", 1)).isEqualTo(1);
@@ -211,7 +207,6 @@ class GroupOperationsTest {
     }
 
     @Test
-    @Tag("long")
     void a_node_that_has_joined_founds_a_group_and_replaces_one_that_is_down() throws Exception {
         done(nodes.get("A").create("orders", "sum", Set.of(), WAIT));
         assertThat(add("C", 1)).isEqualTo(1);

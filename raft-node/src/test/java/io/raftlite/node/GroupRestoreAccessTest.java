@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,7 +30,7 @@ class GroupRestoreAccessTest {
     private static final HeldCertificate CA =
             new HeldCertificate.Builder().certificateAuthority(0).build();
 
-    private final int port = OneNode.freePort();
+    private final int port = FreePorts.next();
     private final URI address = URI.create("https://localhost:" + port);
     private final OkHttpClient client = client();
 

@@ -4,7 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -22,12 +22,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose database opens slowly, or finds its disk full, beside the other groups of its node. */
 @Timeout(180)
+@Tag("long")
 class IndependentGroupsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final String FULL =
@@ -95,7 +97,7 @@ class IndependentGroupsTest {
 
     @BeforeEach
     void start() throws Exception {
-        URI url = URI.create("http://localhost:" + OneNode.freePort());
+        URI url = URI.create("http://localhost:" + FreePorts.next());
         builder = RaftGroups.builder(NodeConfig.builder("shop", "A", Map.of("A", url))
                         .data(data)
                         .build())

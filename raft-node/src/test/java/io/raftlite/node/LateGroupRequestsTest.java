@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that a node executes when their group is gone, as after a pause. */
+@Tag("long")
 class LateGroupRequestsTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -31,7 +33,7 @@ class LateGroupRequestsTest {
 
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
-        url = URI.create("http://localhost:" + OneNode.freePort());
+        url = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config =
                 NodeConfig.builder("shop", "A", Map.of("A", url)).data(data).build();
         node = RaftGroups.builder(config).stores().start();

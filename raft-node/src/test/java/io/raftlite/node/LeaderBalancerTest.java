@@ -3,21 +3,23 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Status;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LeaderBalancerTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final Map<String, URI> members = Map.of(
-            "A", URI.create("http://127.0.0.1:" + OneNode.freePort()),
-            "B", URI.create("http://127.0.0.1:" + OneNode.freePort()));
+            "A", URI.create("http://127.0.0.1:" + FreePorts.next()),
+            "B", URI.create("http://127.0.0.1:" + FreePorts.next()));
 
     private RaftGroups start(String id) throws NodeException {
         return RaftGroups.start(

@@ -143,6 +143,7 @@ class LeadingNodesTest {
     }
 
     @Test
+    @Tag("jvm")
     void a_closed_node_leaves_no_thread() throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         List<Thread> before = List.copyOf(Thread.getAllStackTraces().keySet());

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.Raft;
 import io.raftlite.RaftException;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -27,15 +27,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What a node uses must not grow with the number of its groups. */
+@Tag("jvm")
 class ManyGroupsTest {
     private static final int GROUPS = 200;
 
-    private final int port = OneNode.freePort();
+    private final int port = FreePorts.next();
     private final NodeConfig.Builder config =
             NodeConfig.builder("shop", "A", Map.of("A", URI.create("http://localhost:" + port)));
 

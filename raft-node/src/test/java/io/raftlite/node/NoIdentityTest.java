@@ -12,7 +12,7 @@ import io.raftlite.node.http.HttpServer;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpHandler;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,7 +38,7 @@ class NoIdentityTest {
     Path directory;
 
     private static NodeConfig.Builder config() {
-        return NodeConfig.builder("shop", "A", Map.of("A", URI.create("http://localhost:" + OneNode.freePort())))
+        return NodeConfig.builder("shop", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
                 .inMemory();
     }
 
@@ -52,7 +52,7 @@ class NoIdentityTest {
     @Test
     @SuppressWarnings("try") // The server works by being open.
     void routes_without_a_filter_serve_only_what_is_open_to_everybody() throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         try (RaftNode node = RaftNode.start(config().build(), new Sum());
                 HttpServer server = HttpServer.start(
                         new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),

@@ -16,6 +16,7 @@ import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,7 +146,7 @@ class NodeBootstrapTest {
         live();
 
         String former = "http://localhost:" + flags.get("port");
-        flags.put("port", String.valueOf(OneNode.freePort()));
+        flags.put("port", String.valueOf(FreePorts.next()));
 
         assertThatThrownBy(() -> KeyValueNode.start(config()))
                 .hasMessageContaining("start it with address " + former)
@@ -190,7 +191,7 @@ class NodeBootstrapTest {
 
     private NodeConfig config() throws Exception {
         flags.putIfAbsent("id", "A");
-        flags.putIfAbsent("port", String.valueOf(OneNode.freePort()));
+        flags.putIfAbsent("port", String.valueOf(FreePorts.next()));
         flags.put("data", directory.resolve("data").toString());
         return Flags.config(flags);
     }

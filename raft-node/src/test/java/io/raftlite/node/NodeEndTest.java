@@ -2,14 +2,13 @@ package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -113,10 +112,8 @@ class NodeEndTest {
 
     @Test
     void a_web_page_that_hangs_does_not_keep_the_node_from_closing() throws Exception {
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config = NodeConfig.builder("sums", "ending", Map.of("ending", address))
-                .heartbeat(Duration.ofMillis(20))
-                .electionTimeout(Duration.ofMillis(100))
                 .data(data)
                 .build();
         CountDownLatch isAsked = new CountDownLatch(1);

@@ -17,11 +17,13 @@ import java.util.Map;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What a node says about its security. Nothing listens here. */
+@Tag("jvm")
 class NodeSecurityTest {
     private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(NodeSecurity.class);
 

@@ -9,7 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.storage.OfflineData;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -28,13 +28,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster or group has one log, and a name one group, whatever an empty directory or an absent node believes. */
+@Tag("long")
 class OneLogTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
-    private static final Duration QUICK = Duration.ofMillis(300);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(500);
 
     @TempDir
     Path directory;
@@ -46,7 +48,7 @@ class OneLogTest {
     @BeforeEach
     void choosePorts() throws IOException {
         for (String id : List.of("A", "B", "C")) {
-            urls.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            urls.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
     }
 
@@ -66,7 +68,6 @@ class OneLogTest {
     private NodeConfig joining(String id) {
         return NodeConfig.joining(id, urls.get(id), urls.get("A"))
                 .data(directory.resolve(id))
-                .electionTimeout(QUICK)
                 .build();
     }
 
@@ -83,10 +84,7 @@ class OneLogTest {
     private RaftGroups startFounder(String id) throws NodeException {
         return startGroups(
                 id,
-                NodeConfig.builder("shop", id, urls)
-                        .data(directory.resolve(id))
-                        .electionTimeout(QUICK)
-                        .build());
+                NodeConfig.builder("shop", id, urls).data(directory.resolve(id)).build());
     }
 
     private static long add(RaftNode node, long number) throws Exception {
@@ -109,7 +107,7 @@ class OneLogTest {
 
     /** Lets B join a cluster that A has founded alone, and stops both. */
     private void growAndStop() throws Exception {
-        add(startPlain("A", alone("first disk", QUICK)), 1);
+        add(startPlain("A", alone("first disk", DEFAULT_TIMEOUT)), 1);
         awaitVoters(startPlain("B", joining("B")), 2);
         stop();
     }
@@ -135,7 +133,7 @@ class OneLogTest {
     @Test
     void a_wiped_founder_that_has_begun_alone_halts_at_the_call_of_a_member_and_starts_no_more() throws Exception {
         growAndStop();
-        RaftNode wiped = startPlain("A", alone("second disk", QUICK));
+        RaftNode wiped = startPlain("A", alone("second disk", DEFAULT_TIMEOUT));
         assertThat(add(wiped, 10)).isEqualTo(10);
 
         startPlain("B", joining("B"));
@@ -143,7 +141,7 @@ class OneLogTest {
         assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES))
                 .hasMessageContainingAll("founded a second cluster", "members remove A", "--join " + urls.get("B"));
         wiped.close();
-        assertThatThrownBy(() -> startPlain("A", alone("second disk", QUICK)))
+        assertThatThrownBy(() -> startPlain("A", alone("second disk", DEFAULT_TIMEOUT)))
                 .hasMessageContaining("founded a second cluster");
     }
 
@@ -155,7 +153,7 @@ class OneLogTest {
         await().atMost(WAIT).until(() -> Files.exists(directory.resolve("second disk/wiped")));
         stop();
 
-        RaftNode wiped = startPlain("A", alone("second disk", QUICK));
+        RaftNode wiped = startPlain("A", alone("second disk", DEFAULT_TIMEOUT));
         CompletableFuture<Long> term = new CompletableFuture<>();
         wiped.engine().loop().call(replica -> {
             replica.campaign();
@@ -167,11 +165,11 @@ class OneLogTest {
 
     @Test
     void all_groups_of_a_second_catalog_halt_with_it() throws Exception {
-        startGroups("A", alone("first disk", QUICK));
+        startGroups("A", alone("first disk", DEFAULT_TIMEOUT));
         startGroups("B", joining("B"));
         awaitVoters(catalog("B"), 2);
         stop();
-        RaftGroups wiped = startGroups("A", alone("second disk", QUICK));
+        RaftGroups wiped = startGroups("A", alone("second disk", DEFAULT_TIMEOUT));
         done(wiped.create("orders", "sum", Set.of(), WAIT));
 
         startGroups("B", joining("B"));
@@ -209,7 +207,7 @@ class OneLogTest {
 
     @Test
     void a_fixed_group_does_not_join_a_created_one_with_its_name() throws Exception {
-        done(startGroups("A", alone("A", QUICK)).create("orders", "sum", Set.of("A"), WAIT));
+        done(startGroups("A", alone("A", DEFAULT_TIMEOUT)).create("orders", "sum", Set.of("A"), WAIT));
 
         RaftGroups joiner = startGroups("B", joining("B"));
 
@@ -219,7 +217,7 @@ class OneLogTest {
 
     @Test
     void a_removed_node_learns_of_a_delete_from_a_leader_that_it_has_never_known() throws Exception {
-        startGroups("A", alone("A", QUICK));
+        startGroups("A", alone("A", DEFAULT_TIMEOUT));
         startGroups("B", joining("B"));
         awaitVoters(catalog("B"), 2);
         done(nodes.get("A").create("orders", "sum", Set.of("B"), WAIT));
@@ -249,17 +247,17 @@ class OneLogTest {
     @Test
     void a_fixed_group_is_not_taken_for_a_created_one_whose_start_has_failed_in_its_directory() throws Exception {
         new GroupFile("earlier", "sum", 1).write(directory.resolve("A/groups/orders"));
-        add(startGroups("A", alone("A", QUICK)).group("orders", new Sum()), 1);
+        add(startGroups("A", alone("A", DEFAULT_TIMEOUT)).group("orders", new Sum()), 1);
         stop();
 
-        RaftNode fixed = startGroups("A", alone("A", QUICK)).group("orders", new Sum());
+        RaftNode fixed = startGroups("A", alone("A", DEFAULT_TIMEOUT)).group("orders", new Sum());
 
         assertThat(add(fixed, 2)).isEqualTo(3);
     }
 
     @Test
     void a_fixed_group_does_not_join_a_copy_that_the_catalog_has_forgotten() throws Exception {
-        startGroups("A", alone("A", QUICK));
+        startGroups("A", alone("A", DEFAULT_TIMEOUT));
         startGroups("B", joining("B"));
         awaitVoters(catalog("B"), 2);
         done(nodes.get("A").create("orders", "sum", Set.of("A", "B"), WAIT));
@@ -275,7 +273,7 @@ class OneLogTest {
         try (DirectoryStream<Path> trash = Files.newDirectoryStream(groups, ".trash-orders.*")) {
             Files.move(trash.iterator().next(), groups.resolve("orders"));
         }
-        startGroups("A", alone("A", QUICK));
+        startGroups("A", alone("A", DEFAULT_TIMEOUT));
 
         RaftGroups joiner = startGroups("C", joining("C"));
 

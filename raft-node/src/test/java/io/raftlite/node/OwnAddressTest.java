@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.http.Wire;
 import io.raftlite.node.kv.KeyValueMachine;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
 import io.undertow.server.HttpHandler;
 import java.net.InetSocketAddress;
@@ -27,7 +27,7 @@ class OwnAddressTest {
                 .build();
         peer.start();
         int peerPort = ((InetSocketAddress) peer.getListenerInfo().get(0).getAddress()).getPort();
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         URI own = URI.create("http://localhost:" + port);
         NodeConfig config = NodeConfig.builder(
                         "c", "A", Map.of("A", own, "B", URI.create("http://127.0.0.1:" + peerPort)))

@@ -3,7 +3,7 @@ package io.raftlite.node;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Origin;
 import java.io.IOException;
 import java.net.URI;
@@ -45,7 +45,7 @@ class RecordedGroupsTest {
     @Test
     void a_directory_of_release_1_2_has_its_catalog_its_stores_and_its_database() throws Exception {
         unzip();
-        address = URI.create("http://localhost:" + OneNode.freePort());
+        address = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config =
                 NodeConfig.builder("shop", "A", Map.of("A", address)).data(data).build();
 

@@ -8,7 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.node.api.FakeLeader;
 import io.raftlite.node.backup.Backup;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -19,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,13 +44,9 @@ class RestoreCapacityTest {
 
     @BeforeEach
     void start() throws Exception {
-        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
+        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + FreePorts.next()));
         node = RaftNode.start(
-                NodeConfig.builder("sums", "A", members)
-                        .electionTimeout(Duration.ofMillis(200))
-                        .inMemory()
-                        .build(),
-                new PaddedSum());
+                NodeConfig.builder("sums", "A", members).inMemory().build(), new PaddedSum());
         node.submit(Sum.number(1)).get(20, TimeUnit.SECONDS);
         backup = directory.resolve("backup");
         node.backup(backup);
@@ -156,7 +151,7 @@ class RestoreCapacityTest {
     @Test
     void the_files_of_a_database_are_refused_while_a_member_has_none() throws Exception {
         node.close();
-        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + OneNode.freePort()));
+        Map<String, URI> members = Map.of("A", URI.create("http://localhost:" + FreePorts.next()));
         node = RaftNode.start(
                 NodeConfig.builder("sums", "A", members)
                         .data(directory.resolve("data"))

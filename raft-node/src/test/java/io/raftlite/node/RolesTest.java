@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -97,7 +97,7 @@ class RolesTest {
             "/groups/sums/api/v1/machine/submit",
             "/groups/sums/api/v1/machine/read");
 
-    private static final URI ADDRESS = URI.create("http://localhost:" + OneNode.freePort());
+    private static final URI ADDRESS = URI.create("http://localhost:" + FreePorts.next());
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Map<String, String> TOKENS = new TreeMap<>();

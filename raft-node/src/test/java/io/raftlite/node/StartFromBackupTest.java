@@ -13,7 +13,7 @@ import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -34,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,8 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class StartFromBackupTest {
 
-    private final URI a = URI.create("http://localhost:" + OneNode.freePort());
-    private final URI b = URI.create("http://localhost:" + OneNode.freePort());
+    private final URI a = URI.create("http://localhost:" + FreePorts.next());
+    private final URI b = URI.create("http://localhost:" + FreePorts.next());
 
     @TempDir
     Path directory;
@@ -72,6 +73,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
+    @Tag("long")
     void a_cluster_starts_from_a_backup_once_and_passes_it_to_a_new_member(Supplier<StateMachine> machine)
             throws Exception {
         Path file = directory.resolve("backup");
@@ -119,6 +121,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
+    @Tag("long")
     void a_start_that_has_failed_never_gives_an_empty_cluster_and_begins_again(Supplier<StateMachine> machine)
             throws Exception {
         NodeConfig bad = alone("A").restore(backup("bad", new byte[1])).build();
@@ -167,6 +170,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
+    @Tag("long")
     void a_group_starts_from_a_backup_that_one_of_its_nodes_reads(Supplier<StateMachine> machine) throws Exception {
         Path bad = backup("bad", new byte[1]);
         Path good = backup("five", Sum.number(5).array());
@@ -193,6 +197,7 @@ class StartFromBackupTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_with_priority_0_founds_the_group_whose_backup_it_has_read_and_hands_over() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         try (RaftGroups reader = RaftGroups.builder(founder("A").priority(0).build())
@@ -214,6 +219,7 @@ class StartFromBackupTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_that_is_wiped_later_does_not_serve_the_backup() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         NodeConfig wiped =
@@ -232,11 +238,11 @@ class StartFromBackupTest {
     }
 
     @Test
+    @Tag("long")
     void founders_without_the_backup_found_no_empty_cluster() throws Exception {
-        Map<String, URI> members = Map.of("A", a, "B", b, "C", URI.create("http://localhost:" + OneNode.freePort()));
+        Map<String, URI> members = Map.of("A", a, "B", b, "C", URI.create("http://localhost:" + FreePorts.next()));
         Function<String, NodeConfig.Builder> config = id -> NodeConfig.builder("sum", id, members)
                 .data(directory.resolve(id))
-                .electionTimeout(Duration.ofMillis(200))
                 .retryTimeout(Duration.ofSeconds(2));
         Path file = backup("five", Sum.number(5).array());
 
@@ -250,6 +256,7 @@ class StartFromBackupTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_whose_reading_node_has_failed_is_not_founded_and_can_be_created_again() throws Exception {
         Path file = backup("five", Sum.number(5).array());
         Duration wait = Duration.ofMinutes(1);

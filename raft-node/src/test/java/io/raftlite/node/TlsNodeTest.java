@@ -16,6 +16,7 @@ import io.raftlite.http.codec.WireHeaders;
 import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.store.KeyValueNode;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -70,7 +71,7 @@ class TlsNodeTest {
     void prepare() throws IOException {
         Files.writeString(directory.resolve("ca.pem"), CA.certificatePem());
         install(certificate("A", "localhost").build());
-        port = OneNode.freePort();
+        port = FreePorts.next();
     }
 
     private static HeldCertificate.Builder certificate(String name, String... hosts) {
@@ -168,6 +169,7 @@ class TlsNodeTest {
     }
 
     @Test
+    @Tag("jvm")
     void handshakes_do_not_run_on_the_threads_that_receive_heartbeats() throws Exception {
         RaftNode node = start();
         try (node) {
@@ -234,6 +236,7 @@ class TlsNodeTest {
     }
 
     @Test
+    @Tag("long")
     void who_cannot_be_a_member_learns_nothing_about_the_cluster() throws Exception {
         try (RaftNode node = start()) {
             for (String member : List.of("A", "B", "nobody")) {
@@ -287,10 +290,7 @@ class TlsNodeTest {
     @Test
     void members_speak_tls_to_each_other() throws Exception {
         Map<String, URI> members = Map.of(
-                "A",
-                URI.create("https://localhost:" + port),
-                "B",
-                URI.create("https://localhost:" + OneNode.freePort()));
+                "A", URI.create("https://localhost:" + port), "B", URI.create("https://localhost:" + FreePorts.next()));
         TlsConfig files = config(false, false).build().tuning().tls().orElseThrow();
 
         try (RaftNode one = KeyValueNode.start(NodeConfig.builder("tls", "A", members)
@@ -411,6 +411,7 @@ class TlsNodeTest {
 
     @Test
     @SuppressWarnings("try") // The node need only run.
+    @Tag("jvm")
     void a_client_without_a_certificate_is_a_line_in_the_log() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

@@ -11,7 +11,7 @@ import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,17 +27,19 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The groups of a node share one table of tokens, which follows the file without any request. */
+@Tag("jvm")
 class TokenReloadTest {
     private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(TokenFile.class);
     private static final String KEPT = TokenLine.newToken();
     private static final String REMOVED = TokenLine.newToken();
 
-    private final URI address = URI.create("http://localhost:" + OneNode.freePort());
+    private final URI address = URI.create("http://localhost:" + FreePorts.next());
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> log = new AppenderBase<>() {

@@ -11,7 +11,7 @@ import io.raftlite.client.TypedClient;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
 import java.net.URI;
@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +101,7 @@ class TypedGroupTest {
                 TokenLine.of(new AccessRights("app", TokenRole.READ, ""), token, Optional.empty())
                                 .text() + "\n");
         Map<String, URI> members = new TreeMap<>();
-        List.of("A", "B", "C").forEach(id -> members.put(id, URI.create("https://localhost:" + OneNode.freePort())));
+        List.of("A", "B", "C").forEach(id -> members.put(id, URI.create("https://localhost:" + FreePorts.next())));
         for (String id : members.keySet()) {
             HeldCertificate own = new HeldCertificate.Builder()
                     .commonName(id)
@@ -194,6 +195,7 @@ class TypedGroupTest {
     }
 
     @Test
+    @Tag("long")
     void commands_are_applied_once_and_waits_continue_while_the_group_moves() throws Exception {
         create("moving", "counter", "A");
         List<CompletableFuture<Long>> waits = nodes.keySet().stream()
@@ -262,6 +264,7 @@ class TypedGroupTest {
     }
 
     @Test
+    @Tag("long")
     void a_client_waits_and_cancels_through_a_node_without_the_group() throws Exception {
         create("far", "counter", "A");
         TypedClient<Long, Long> far = client.group("far").typed(LONGS::encode, LONGS::decode);

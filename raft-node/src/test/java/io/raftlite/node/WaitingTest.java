@@ -15,7 +15,7 @@ import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -40,8 +40,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Waiting for a condition on the state: in the process, over HTTP, and with the Java client. */
+@Execution(ExecutionMode.CONCURRENT)
 class WaitingTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Duration FOREVER = Duration.ofDays(1);
@@ -69,7 +72,7 @@ class WaitingTest {
     }
 
     private RaftNode alone(StateMachine machine) throws Exception {
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         RaftNode node = closing(RaftNode.start(
                 NodeConfig.builder("sums", "A", Map.of("A", address))
                         .data(directory.resolve("A"))
@@ -213,6 +216,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("jvm")
     void waiters_leave_connections_for_other_requests() throws Exception {
         RaftNode node = alone(new Sum());
         ConnectionLimit connections = ConnectionLimit.ofProcess();
@@ -226,6 +230,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("jvm")
     void forwarded_waiters_leave_slots_for_other_requests() throws Exception {
         RaftNode node = alone(new Sum());
         String path = "/api/v1/forward/localhost:" + node.config().port() + "/api/v1/machine/read";
@@ -362,6 +367,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_that_is_cut_off_releases_its_waiters() throws Exception {
         EmbeddedCluster cluster = closing(new EmbeddedCluster());
         RaftNode leader = member(cluster, true);
@@ -398,7 +404,7 @@ class WaitingTest {
         Path tokens = Files.writeString(
                 directory.resolve("tokens"),
                 TokenLine.of(reader, token, Optional.empty()).text() + "\n");
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         RaftNode node = closing(RaftNode.start(
                 NodeConfig.builder("sums", "A", Map.of("A", address))
                         .inMemory()
@@ -420,7 +426,7 @@ class WaitingTest {
 
     @Test
     void a_client_polls_a_node_that_cannot_wait_and_takes_its_version_for_the_first() throws Exception {
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         AtomicInteger polls = new AtomicInteger();
         RaftNode node = closing(RaftNode.start(
                 NodeConfig.builder("sums", "A", Map.of("A", address)).inMemory().build(),

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.raftlite.node.RaftNode;
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
  * here. A package in a list does not include its subpackages.
  */
 @AnalyzeClasses(packages = "io.raftlite", importOptions = DoNotIncludeTests.class)
+@ArchTag("long")
 final class ImportRulesTest {
     private static final String CORE = "io.raftlite";
     private static final String REPLICA = "io.raftlite.replica";

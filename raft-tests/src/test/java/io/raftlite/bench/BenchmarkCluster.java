@@ -1,9 +1,9 @@
 package io.raftlite.bench;
 
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.StateMachine;
 import java.io.BufferedReader;
 import java.io.IOException;

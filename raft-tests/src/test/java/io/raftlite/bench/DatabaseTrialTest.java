@@ -8,10 +8,10 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.state.Archive;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.DurableStateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.RocksDB;
 
 /** SQLite and RocksDB refuse a backup that they cannot use, and then take a good one. */
+@Tag("long")
 class DatabaseTrialTest {
 
     private interface Change {
@@ -111,11 +113,9 @@ class DatabaseTrialTest {
         return directory.resolve(name);
     }
 
-    private NodeConfig config() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            return NodeConfig.builder("values", "A", Map.of("A", URI.create("http://localhost:" + free.getLocalPort())))
-                    .data(directory.resolve("data"))
-                    .build();
-        }
+    private NodeConfig config() {
+        return NodeConfig.builder("values", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
+                .data(directory.resolve("data"))
+                .build();
     }
 }

@@ -6,7 +6,7 @@ import io.raftlite.bench.BenchmarkCluster.Machine;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.DataCheck;
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -155,7 +155,7 @@ public final class StateOnDiskBenchmark {
 
     /** D gets the state from A through a proxy, which breaks the connection halfway. Then D is removed again. */
     private void join(long stateBytes) throws Exception {
-        int behindProxy = FreePorts.find(1).get(0);
+        int behindProxy = FreePorts.next();
         cluster.stop("A");
         try (CuttingProxy proxy = new CuttingProxy(cluster.port("A"), behindProxy, stateBytes / 2)) {
             cluster.start("A", behindProxy);

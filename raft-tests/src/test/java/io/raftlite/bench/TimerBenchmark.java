@@ -2,10 +2,10 @@ package io.raftlite.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.Alarms;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.client.Answer;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ class ArchiveTest {
                         "--config",
                         installDirectory.resolve("conf/node.conf").toString(),
                         "--port",
-                        String.valueOf(FreePorts.find(1).get(0)),
+                        String.valueOf(FreePorts.next()),
                         "--data",
                         directory.resolve("data").toString(),
                         "--check"))

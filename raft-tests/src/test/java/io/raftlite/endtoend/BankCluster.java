@@ -7,6 +7,7 @@ import io.raftlite.client.DataCheck;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.TypedClient;
 import io.raftlite.endtoend.BankNode.Request;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.typed.Codec;
 import java.io.IOException;
 import java.net.URI;

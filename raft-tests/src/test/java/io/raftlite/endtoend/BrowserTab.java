@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +30,7 @@ final class BrowserTab implements AutoCloseable {
 
     BrowserTab(Path directory) throws Exception {
         String chromium = Chromium.find();
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         driver = RunningProcess.start(directory, List.of(Chromium.findDriver(), "--port=" + port));
         url = "http://localhost:" + port + "/session";
         try {

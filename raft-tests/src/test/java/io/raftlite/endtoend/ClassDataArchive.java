@@ -3,71 +3,75 @@ package io.raftlite.endtoend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** A class data sharing (CDS) archive of the node's classes, which saves a third of the CPU time of each start. */
-final class ClassDataArchive {
+/** A class data sharing (CDS) archive of a program's classes, which saves a third of the CPU time of each start. */
+enum ClassDataArchive {
+    NODE,
+    CLIENT;
+
     private static final Path FOLDER = RealCluster.root().resolve("raft-tests/target");
-    private static final Path ARCHIVE = FOLDER.resolve("raft-node-" + Runtime.version() + ".jsa");
 
-    private static List<String> options = List.of();
-    private static boolean isKnown;
+    private static boolean areMade;
 
-    private ClassDataArchive() {}
+    /** Returns the JVM options that use the archive. The first test that needs one creates both, and the others wait. */
+    List<String> options() {
+        requireMade();
+        return List.of("-XX:SharedArchiveFile=" + file(), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    }
 
-    /**
-     * Returns the JVM options that use the archive. The first test that needs it creates it; until it is complete,
-     * other tests run without it.
-     */
-    static synchronized List<String> options() {
-        if (!isKnown) {
-            try (FileChannel file = FileChannel.open(
-                            FOLDER.resolve("archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                    FileLock alone = file.tryLock()) {
-                if (alone != null) {
-                    isKnown = true;
-                    if (!isCurrent()) {
-                        make();
-                    }
-                    if (isCurrent()) {
-                        options = List.of("-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
-                    }
-                }
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
-            } catch (InterruptedException interrupted) {
-                throw new IllegalStateException(interrupted);
-            }
+    private Path file() {
+        return FOLDER.resolve(this + "-" + Runtime.version() + ".jsa");
+    }
+
+    private static synchronized void requireMade() {
+        if (areMade) {
+            return;
         }
-        return options;
+        try (FileChannel lock =
+                FileChannel.open(FOLDER.resolve("archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!NODE.isNewerThan(RealCluster.nodeJar()) || !CLIENT.isNewerThan(RealCluster.clientJar())) {
+                make(Files.createTempDirectory(FOLDER, "archive"));
+            }
+            areMade = true;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        } catch (InterruptedException interrupted) {
+            throw new IllegalStateException(interrupted);
+        }
     }
 
-    private static boolean isCurrent() throws IOException {
-        return Files.exists(ARCHIVE)
-                && Files.getLastModifiedTime(ARCHIVE).compareTo(Files.getLastModifiedTime(RealCluster.nodeJar())) > 0;
+    private boolean isNewerThan(Path jar) throws IOException {
+        return Files.exists(file()) && Files.getLastModifiedTime(file()).compareTo(Files.getLastModifiedTime(jar)) > 0;
     }
 
-    /** Creates the archive from a member that has applied a command, because its peer connections load many classes. */
-    private static void make() throws IOException, InterruptedException {
-        Path made = FOLDER.resolve("archive.new");
-        Path directory = Files.createTempDirectory(FOLDER, "archive");
-        try (RealCluster cluster = new RealCluster(directory, 3)) {
+    /** Archives a member that has a peer, because its connections load many classes, and a client that has written. */
+    private static void make(Path directory) throws IOException, InterruptedException {
+        String dump = "-XX:ArchiveClassesAtExit=";
+        try (RealCluster cluster = new RealCluster(directory, 2)) {
             // A node with an explicit version starts without the archive.
             cluster.names().forEach(name -> cluster.version(name, RealCluster::nodeJar));
-            String option = "JDK_JAVA_OPTIONS=-XX:ArchiveClassesAtExit=" + made;
-            cluster.runOn("A", new RealCluster.Host("localhost", List.of("env", option)));
+            cluster.runOn("A", new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + NODE)));
             cluster.startAll();
             cluster.awaitLeader();
-            cluster.submit("A", "SET x=1");
+            String jar = RealCluster.clientJar().toString();
+            List<String> write = RealCluster.quickJava(dump + CLIENT, "-jar", jar, "-e", cluster.urls(), "SET x=1");
+            try (RunningProcess client = RunningProcess.start(directory, write)) {
+                client.awaitExit(RunningProcess.LIMIT);
+            }
             cluster.process("A").terminate();
         }
-        if (Files.exists(made)) {
-            Files.move(made, ARCHIVE, StandardCopyOption.REPLACE_EXISTING);
+        for (ClassDataArchive archive : values()) {
+            // A JVM that cannot write an archive starts without one.
+            Path made = directory.resolve(archive.name());
+            if (Files.exists(made)) {
+                Files.move(made, archive.file(), StandardCopyOption.REPLACE_EXISTING);
+            }
         }
     }
 }

@@ -11,6 +11,7 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,10 +29,11 @@ class ClientGuideTest {
     @TempDir
     Path directory;
 
-    private final int port = FreePorts.find(1).get(0);
+    private final int port = FreePorts.next();
     private final URI address = URI.create("http://localhost:" + port);
 
     @Test
+    @Tag("long")
     void the_programs_compile_and_the_first_prints_what_the_guide_says() throws Exception {
         Readme guide = Readme.read(GUIDE).onPorts(List.of(port));
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
@@ -77,6 +79,7 @@ class ClientGuideTest {
     }
 
     @Test
+    @Tag("long")
     void the_log_shows_at_debug_level_what_was_tried() {
         Logger logger = (Logger) LoggerFactory.getLogger("io.raftlite.client");
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

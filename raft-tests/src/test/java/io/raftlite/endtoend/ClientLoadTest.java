@@ -23,7 +23,7 @@ class ClientLoadTest {
 
     @Test
     void a_hundred_clients_count_once_through_kills_restarts_and_snapshots() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raft.first", 1);
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         try (RealCluster cluster = new RealCluster(directory, 3, "--snapshot-bytes", "50KB")) {

@@ -13,6 +13,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -24,14 +25,11 @@ class ClientOfReplacedClusterTest {
     /** More entries than a new cluster writes by itself. */
     private static final int EARLIER = 20;
 
-    private final URI address =
-            URI.create("http://localhost:" + FreePorts.find(1).get(0));
+    private final URI address = URI.create("http://localhost:" + FreePorts.next());
 
     private RaftNode start() throws NodeException {
         RaftNode node = KeyValueNode.start(NodeConfig.builder("replaced", "A", Map.of("A", address))
                 .inMemory()
-                .heartbeat(Duration.ofMillis(50))
-                .electionTimeout(Duration.ofMillis(300))
                 .build());
         node.ready().join();
         return node;

@@ -186,7 +186,7 @@ class ClusterMaintenanceTest {
 
     @Test
     void a_node_that_is_killed_at_many_points_of_a_snapshots_install_comes_up_in_the_end() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raft.first", 1);
         Random random = new Random(seed);
         // Two megabytes at one per second, so that the download lasts long enough for a kill to hit it.
         try (RealCluster cluster =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.URI;
@@ -14,17 +15,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs of the guide to locks and watches, in this process, because that is faster. */
+@Tag("long")
 class CoordinationGuideTest {
     @TempDir
     Path directory;
 
     @Test
     void the_programs_print_what_the_guide_says() throws Exception {
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         List<Readme.Program> shown = Readme.read("raft-node/docs/coordination.md")
                 .onPorts(List.of(port))
                 .programs();

@@ -56,8 +56,6 @@ final class CountingNode {
     static RaftNode start(String id, Map<String, URI> members, Path data, int priority) throws NodeException {
         NodeConfig config = NodeConfig.builder("tally", id, members)
                 .data(data.resolve(id))
-                .heartbeat(Duration.ofMillis(50))
-                .electionTimeout(Duration.ofMillis(300))
                 .priority(priority)
                 // A busy machine may need longer than usual to start a process.
                 .retryTimeout(Duration.ofMinutes(1))

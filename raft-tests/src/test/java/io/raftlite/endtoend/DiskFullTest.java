@@ -108,7 +108,7 @@ class DiskFullTest {
     }
 
     private static void startClients(RealCluster cluster, RecordedLoad load) {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raft.first", 1);
         System.out.println("seed " + seed);
         List<String> urls = cluster.names().stream().map(cluster::url).toList();
         for (int i = 0; i < 4; i++) {

@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -9,15 +10,24 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * The jars of an earlier commit, built from this repository in a folder of the build's own.
  *
- * <p>Release 1.2 by default; another commit by {@code -Draft.earlier=COMMIT}.
+ * <p>Release 1.3 by default; another commit by {@code -Draft.earlier=COMMIT}.
  */
 record EarlierVersion(Path nodeJar, Path clientJar) {
-    private static final String COMMIT = System.getProperty("raft.earlier", "d83af819");
+    private static final String COMMIT = System.getProperty("raft.earlier", "f00c6fb1");
 
     /** Builds the jars unless an earlier run has; skips the test where the commit is not available. */
     static EarlierVersion build() throws InterruptedException, IOException {
+        Path folders = Files.createDirectories(RealCluster.root().resolve("raft-tests/target/earlier"));
+        // Test classes in other JVMs need the same jars.
+        try (FileChannel lock =
+                FileChannel.open(folders.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            return build(folders.resolve(COMMIT));
+        }
+    }
+
+    private static EarlierVersion build(Path folder) throws InterruptedException, IOException {
         Path root = RealCluster.root();
-        Path folder = root.resolve("raft-tests/target/earlier").resolve(COMMIT);
         EarlierVersion built = new EarlierVersion(
                 folder.resolve("raft-node/target/raft-node.jar"), folder.resolve("raft-client/target/raft-client.jar"));
         if (Files.exists(built.nodeJar) && Files.exists(built.clientJar)) {
@@ -29,7 +39,6 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
             Assumptions.abort("skipped: it takes git and a clone that holds commit " + COMMIT);
         }
         System.out.println("builds commit " + COMMIT + " in " + folder);
-        Files.createDirectories(folder.getParent());
         if (!Files.exists(folder)) {
             SystemCommand.run("git", "clone", "--quiet", "--no-checkout", root.toString(), folder.toString());
         }
@@ -49,7 +58,7 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
                 "--projects",
                 "raft-node,raft-client",
                 "--also-make",
-                "-DskipTests",
+                "-Dmaven.test.skip",
                 "package");
         return built;
     }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.BankNode.Request;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.typed.Codec;
 import java.io.IOException;

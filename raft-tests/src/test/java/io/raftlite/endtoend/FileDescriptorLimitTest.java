@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -9,12 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with a limit of 300 file descriptors, of which 120 are for clients. */
+@Tag("long")
 class FileDescriptorLimitTest {
-    private final int port = FreePorts.find(1).get(0);
+    private final int port = FreePorts.next();
 
     /** Returns the status line of the response; the connection stays open. */
     private String ask(Socket socket) throws IOException {
@@ -30,7 +33,7 @@ class FileDescriptorLimitTest {
 
     @Test
     void a_client_replaces_one_that_is_idle(@TempDir Path directory) throws Exception {
-        String command = String.join(" ", RealCluster.nodeCommand()) + " --id A --in-memory --port " + port;
+        String command = SystemCommand.quoted(RealCluster.nodeCommand()) + " --id A --in-memory --port " + port;
         List<Socket> clients = new ArrayList<>();
         try (RunningProcess node =
                 RunningProcess.start(directory, List.of("sh", "-c", "ulimit -n 300; exec " + command))) {

@@ -57,9 +57,16 @@ class ForwardingTest {
     @Test
     void a_write_with_a_key_goes_to_the_next_leader_when_the_first_one_stands_still() throws Exception {
         // A node waits two election timeouts for a leader. The default leaves too little on a busy machine.
-        try (RealCluster cluster = new RealCluster(directory, 3, "--election-timeout", "3s")) {
-            cluster.startAll();
+        try (RealCluster cluster = new RealCluster(directory, 3, "--heartbeat", "100ms", "--election-timeout", "3s")) {
+            cluster.start("A");
+            cluster.start("B");
             String leader = cluster.awaitLeader();
+            // A random timeout may be as long as that wait. C has the default one, so it is elected in time.
+            cluster.options();
+            cluster.start("C");
+            assertThat(cluster.submit(leader, "SET b=1").statusCode()).isEqualTo(200);
+            cluster.awaitApplied(
+                    "C", cluster.status(leader).orElseThrow().get("commitIndex").getAsLong());
             cluster.process(leader).signal("STOP");
 
             HttpResponse<String> response = cluster.submit(cluster.otherThan(leader), "INCR n", "a key");

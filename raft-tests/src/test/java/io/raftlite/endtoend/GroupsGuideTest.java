@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shop of the page on groups, and kills the leader of one of them. */
+@Tag("jvm")
 class GroupsGuideTest {
     @TempDir
     Path directory;
@@ -112,11 +113,7 @@ class GroupsGuideTest {
         for (Readme.Line line : guide.shellLines()) {
             List<String> arguments = line.words().subList(1, line.words().size());
             if (line.starts("raft-node")) {
-                List<String> command = new ArrayList<>(List.of(
-                        RealCluster.java(),
-                        RealCluster.C1_ONLY,
-                        "-jar",
-                        RealCluster.nodeJar().toString()));
+                List<String> command = RealCluster.nodeCommand();
                 command.addAll(arguments);
                 nodes.put(arguments.get(arguments.indexOf("--id") + 1), RunningProcess.start(directory, command));
             } else if (line.starts("curl")) {
@@ -182,12 +179,8 @@ class GroupsGuideTest {
     }
 
     private RunningProcess client(List<String> words) {
-        List<String> command = new ArrayList<>(List.of(
-                RealCluster.java(),
-                RealCluster.C1_ONLY,
-                "-jar",
-                RealCluster.clientJar().toString(),
-                "--timeout=50s"));
+        List<String> command = RealCluster.clientCommand();
+        command.add("--timeout=50s");
         command.addAll(words);
         String endpoints = String.join(
                 ",",

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class GuideTest {
     }
 
     @Test
+    @Tag("long")
     void the_tests_of_the_guide_pass() throws Exception {
         int run = 0;
         for (String name : names) {
@@ -92,15 +94,20 @@ class GuideTest {
     }
 
     @Test
+    @Tag("long")
     void the_commands_of_the_guide_run() throws Exception {
         String path = Path.of(RealCluster.java()).getParent() + File.pathSeparator + System.getenv("PATH");
+        String root = SystemCommand.quoted(List.of(RealCluster.root().toString()));
         for (String block : guide.blocks("sh")) {
             String commands = block.lines()
                     .filter(line -> !line.startsWith("mvn "))
                     .collect(Collectors.joining("\n"))
-                    .replace("$HOME/.m2/repository", repository())
-                    .replace("raft-core/", RealCluster.root() + "/raft-core/")
-                    .replace("raft-tests/", RealCluster.root() + "/raft-tests/");
+                    .replace(
+                            "$HOME/.m2/repository",
+                            SystemCommand.quoted(
+                                    List.of(JavaPrograms.repository().toString())))
+                    .replace("raft-core/", root + "/raft-core/")
+                    .replace("raft-tests/", root + "/raft-tests/");
             try (RunningProcess shell =
                     RunningProcess.start(directory, List.of("sh", "-c", commands), Map.of("PATH", path))) {
                 assertThat(shell.awaitExit(Duration.ofSeconds(60)))
@@ -110,15 +117,6 @@ class GuideTest {
         }
 
         assertThat(directory.resolve("run.html")).content().contains("<html");
-    }
-
-    /** Returns where Maven keeps the libraries of this build. */
-    private static String repository() {
-        String library = Stream.of(JavaPrograms.classPath().split(File.pathSeparator))
-                .filter(entry -> entry.contains("slf4j-api"))
-                .findFirst()
-                .orElseThrow();
-        return library.substring(0, library.indexOf("/org/slf4j/"));
     }
 
     /** Returns a pattern for output that the guide abridges. Numbers and servers may differ, because a change of the core alters each run. */

@@ -2,13 +2,16 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the JVM of an application before and after it has had a node with many groups, and a client. */
+@Tag("long")
 class HostJvmTest {
     private static final String PROGRAM = """
         import io.raftlite.client.RaftClient;
@@ -39,7 +42,9 @@ class HostJvmTest {
                 Set<String> before = state();
                 NodeConfig config = NodeConfig.builder("host", "A", Map.of("A", URI.create(args[0]))).inMemory().build();
                 try (RaftGroups node = RaftGroups.start(config); RaftClient client = RaftClient.connect(args[0])) {
-                    for (int i = 0; i < 20; i++) node.store("g" + i).ready().join();
+                    List<RaftNode> groups = new ArrayList<>();
+                    for (int i = 0; i < 20; i++) groups.add(node.store("g" + i));
+                    groups.forEach(group -> group.ready().join());
                     do {
                         client.group("g0").set("x", "1").join();
                     } while (asks && Runtime.version().feature() == 17 && !state().contains("directive true"));
@@ -54,8 +59,7 @@ class HostJvmTest {
     void the_jvm_changes_only_if_the_application_asks(boolean asks, @TempDir Path directory) throws Exception {
         JavaPrograms programs = JavaPrograms.compile(List.of(PROGRAM), directory);
 
-        try (RunningProcess host =
-                programs.run("Host", "http://localhost:" + FreePorts.find(1).get(0), String.valueOf(asks))) {
+        try (RunningProcess host = programs.run("Host", "http://localhost:" + FreePorts.next(), String.valueOf(asks))) {
             assertThat(host.awaitExit(RunningProcess.LIMIT)).as(host::text).isZero();
             assertThat(host.lines())
                     .filteredOn(line -> line.startsWith("changed: "))

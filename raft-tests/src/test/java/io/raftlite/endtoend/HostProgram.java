@@ -11,6 +11,7 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.TlsConfig;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -38,10 +39,7 @@ final class HostProgram {
         Path certs = Path.of(arguments[1]);
         Map<String, URI> members = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
-            members.put(
-                    id,
-                    URI.create(
-                            arguments[0] + "://localhost:" + FreePorts.find(1).get(0)));
+            members.put(id, URI.create(arguments[0] + "://localhost:" + FreePorts.next()));
         }
         List<RaftNode> nodes = new ArrayList<>();
         for (String id : members.keySet()) {

@@ -9,6 +9,7 @@ import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Inbox;
 import io.raftlite.http.Wire;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.TransportContract;
 import io.undertow.Undertow;
 import io.undertow.server.HttpHandler;

@@ -28,16 +28,23 @@ final class JavaPrograms {
         JavaPrograms programs = new JavaPrograms(directory);
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath(), "-d", directory.toString()));
         for (String source : sources) {
-            Matcher name = CLASS.matcher(source);
-            assertThat(name.find()).as(source).isTrue();
-            Path file = directory.resolve(name.group(1) + ".java");
-            Files.writeString(file, source);
-            programs.names.add(name.group(1));
-            arguments.add(file.toString());
+            programs.names.add(name(source));
+            arguments.add(save(source, directory).toString());
         }
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
         return programs;
+    }
+
+    /** Saves a source in the file that its class requires. */
+    static Path save(String source, Path directory) throws IOException {
+        return Files.writeString(Files.createDirectories(directory).resolve(name(source) + ".java"), source);
+    }
+
+    private static String name(String source) {
+        Matcher name = CLASS.matcher(source);
+        assertThat(name.find()).as(source).isTrue();
+        return name.group(1);
     }
 
     static String classPath() {
@@ -62,6 +69,12 @@ final class JavaPrograms {
         return jar.getFileName().toString().replaceFirst("-\\d.*", "");
     }
 
+    /** Returns where Maven keeps the libraries of this build. */
+    static Path repository() {
+        String library = jars("slf4j-api").get(0).toString();
+        return Path.of(library.substring(0, library.lastIndexOf("/org/slf4j/")));
+    }
+
     static String path(List<Path> jars) {
         return String.join(File.pathSeparator, jars.stream().map(Path::toString).toList());
     }
@@ -77,15 +90,15 @@ final class JavaPrograms {
     }
 
     List<String> command(String name, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                RealCluster.java(),
-                "-XX:TieredStopAtLevel=1",
+        List<String> command = RealCluster.quickJava(
                 "-cp",
-                directory + File.pathSeparator + classPath(),
+                // The archive holds only for a class path that begins with the node's jar.
+                String.join(File.pathSeparator, RealCluster.nodeJar().toString(), directory.toString(), classPath()),
                 "-Dlogback.configurationFile=none",
                 // A native library is unpacked in the temporary directory, and stays there if its process is killed.
                 "-Djava.io.tmpdir=" + directory,
-                name));
+                name);
+        command.addAll(1, ClassDataArchive.NODE.options());
         command.addAll(List.of(arguments));
         return command;
     }

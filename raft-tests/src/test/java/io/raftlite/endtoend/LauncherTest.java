@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,12 +104,7 @@ class LauncherTest {
         Path jar = jar();
         StringBuilder output = new StringBuilder();
         try (WatchService changes = watch(directory)) {
-            List<String> node = List.of(
-                    "sh",
-                    script.toString(),
-                    "--id=A",
-                    "--in-memory",
-                    "--port=" + FreePorts.find(1).get(0));
+            List<String> node = List.of("sh", script.toString(), "--id=A", "--in-memory", "--port=" + FreePorts.next());
             try (RunningProcess first = start(node, Map.of());
                     RunningProcess second = start(List.of("sh", "raft-node", "--version"), Map.of())) {
                 assertThat(second.awaitExit(LIMIT)).as(second.text()).isZero();

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlite.common.BoundedJson;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.node.http.JsonBody;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,8 +28,7 @@ class LibraryBehaviourTest {
         InetAddress open = InetAddress.getAllByName("127.0.0.1")[0];
         List<InetAddress> addresses = List.of(InetAddress.getAllByName("::1")[0], open, open);
         List<String> received = new CopyOnWriteArrayList<>();
-        HttpServer server =
-                HttpServer.create(new InetSocketAddress(open, FreePorts.find(1).get(0)), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(open, FreePorts.next()), 0);
         server.createContext("/", exchange -> {
             String status = exchange.getRequestURI().getQuery();
             received.add(status);

@@ -6,6 +6,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +32,6 @@ final class LocalCluster implements AutoCloseable {
                     name,
                     KeyValueNode.start(NodeConfig.builder("local", name, members)
                             .inMemory()
-                            .heartbeat(Duration.ofMillis(50))
-                            .electionTimeout(Duration.ofMillis(300))
                             .build()));
         }
         nodes.values().forEach(node -> node.ready().join());

@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs all commands of the guides to running and securing a cluster. */
+@Tag("jvm")
 class MaintenanceGuideTest {
     private static final Pattern NODE = Pattern.compile("raft-node --id (\\w+) .*");
 
@@ -90,7 +93,7 @@ class MaintenanceGuideTest {
     }
 
     private static void program(Path file, List<String> command) throws IOException {
-        Files.writeString(file, "#!/bin/sh\nexec " + String.join(" ", command) + " \"$@\"\n");
+        Files.writeString(file, "#!/bin/sh\nexec " + SystemCommand.quoted(command) + " \"$@\"\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 

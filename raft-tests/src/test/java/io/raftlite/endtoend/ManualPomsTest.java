@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,14 +28,9 @@ class ManualPomsTest {
     }
 
     private static List<String> poms() throws IOException {
-        List<String> blocks = new ArrayList<>(Readme.read().blocks("xml"));
-        try (Stream<Path> files = Files.list(Path.of("../raft-node/docs"))) {
-            for (Path page :
-                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                blocks.addAll(
-                        Readme.read("raft-node/docs/" + page.getFileName()).blocks("xml"));
-            }
-        }
-        return blocks.stream().filter(block -> block.contains("<modelVersion>")).toList();
+        return Readme.all().stream()
+                .flatMap(page -> page.blocks("xml").stream())
+                .filter(block -> block.contains("<modelVersion>"))
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;

@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,10 +10,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs an application as a named module, with the declaration and the module path of the manual. */
+@Tag("jvm")
 class ModulePathTest {
     private static final String PROGRAM = """
         package com.example.bank;
@@ -53,6 +56,7 @@ class ModulePathTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void a_module_serves_routes_of_its_own() throws Exception {
         String output = run(without("client", declaration()), without("RaftClient", PROGRAM));
 
@@ -114,7 +118,7 @@ class ModulePathTest {
                         JavaPrograms.path(others),
                         "-m",
                         "com.example.bank/com.example.bank.Bank",
-                        "http://localhost:" + FreePorts.find(1).get(0)))) {
+                        "http://localhost:" + FreePorts.next()))) {
             assertThat(bank.awaitExit(RunningProcess.LIMIT)).as(bank::text).isZero();
             return bank.text();
         }

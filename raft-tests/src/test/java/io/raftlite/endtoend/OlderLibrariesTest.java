@@ -168,7 +168,6 @@ class OlderLibrariesTest {
                 RealCluster.java(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Draft.fork=" + Integer.getInteger("raft.fork", 0),
                 "-cp",
                 JavaPrograms.path(classPath)));
         command.addAll(List.of(arguments));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -165,7 +166,7 @@ class OneAddressTest {
     }
 
     private void startBalancer(String program, RealCluster cluster, boolean hasTls) throws Exception {
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         List<String> blocks = Readme.read("raft-node/docs/networks.md")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks(program);

@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import com.google.gson.JsonObject;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,8 +140,7 @@ final class ProcessNemesis {
     private void joinAndHalt(String contact, int millis) throws InterruptedException {
         String id = "J" + faultCounts.get(Fault.JOIN);
         List<String> command = RealCluster.nodeCommand();
-        command.addAll(
-                List.of("--id", id, "--port", String.valueOf(FreePorts.find(1).get(0))));
+        command.addAll(List.of("--id", id, "--port", String.valueOf(FreePorts.next())));
         command.addAll(List.of("--join", cluster.url(contact)));
         RunningProcess joining = RunningProcess.start(directory, command);
         let(millis);

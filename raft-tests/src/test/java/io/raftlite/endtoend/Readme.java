@@ -2,11 +2,13 @@ package io.raftlite.endtoend;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The README or a guide, parsed for tests: its code blocks, shell commands and expected output. */
 final class Readme {
@@ -14,6 +16,7 @@ final class Readme {
             Pattern.compile("^ *```(\\w+)\\n(.*?)^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
     private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
+    private static final Pattern MAVEN = Pattern.compile("(?<=^|`)mvn [^`#\\n]+", Pattern.MULTILINE);
     private static final String PRINTS = " prints ";
     private static final int FIRST_PORT = 5000;
     private static final Pattern PORT = Pattern.compile("\\b500\\d\\b");
@@ -43,6 +46,19 @@ final class Readme {
         return new Readme(Files.readString(RealCluster.root().resolve(path)));
     }
 
+    /** Reads the README and all pages of the manual. */
+    static List<Readme> all() throws IOException {
+        List<Readme> pages = new ArrayList<>(List.of(read()));
+        try (Stream<Path> files = Files.list(RealCluster.root().resolve("raft-node/docs"))) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".md"))
+                    .sorted()
+                    .toList()) {
+                pages.add(read(page.toString()));
+            }
+        }
+        return pages;
+    }
+
     /** Returns the text below a heading of the second level. */
     Readme section(String heading) {
         return new Readme(text.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0]);
@@ -70,6 +86,14 @@ final class Readme {
             }
         }
         return blocks;
+    }
+
+    /** Returns the commands of Maven as they are printed, in blocks and in sentences, without their comments. */
+    List<String> mavenCommands() {
+        return MAVEN.matcher(text)
+                .results()
+                .map(command -> command.group().strip())
+                .toList();
     }
 
     /** Returns all lines of all shell blocks, without the build by Maven. */

@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the README, with other ports. */
+@Tag("jvm")
 class ReadmeTest {
     private static final int NODES = 3;
     private static final String COUNTER = "Counter.java";
@@ -41,12 +44,13 @@ class ReadmeTest {
             command.add(
                     isJar ? RealCluster.root().resolve(word.replace("../", "")).toString() : word);
         }
-        assertThat(command.set(0, RealCluster.java())).isEqualTo("java");
-        command.add(1, RealCluster.C1_ONLY);
+        assertThat(command.remove(0)).isEqualTo("java");
+        command.addAll(0, RealCluster.quickJava());
         if (line.starts("raft-node.jar") || line.starts(COUNTER)) {
-            command.addAll(1, ClassDataArchive.options());
+            command.addAll(1, ClassDataArchive.NODE.options());
         }
         if (line.starts("raft-client.jar")) {
+            command.addAll(1, ClassDataArchive.CLIENT.options());
             // A busy machine may need more than the default timeout.
             command.add(command.indexOf("-jar") + 2, "--timeout=50s");
         }
@@ -117,13 +121,7 @@ class ReadmeTest {
                         + "class Visit { public static void main(String[] args) {\n" + lines + "} }");
 
         RunningProcess visit = RunningProcess.start(
-                directory,
-                List.of(
-                        RealCluster.java(),
-                        RealCluster.C1_ONLY,
-                        "-cp",
-                        RealCluster.clientJar().toString(),
-                        program.toString()));
+                directory, RealCluster.quickJava("-cp", RealCluster.clientJar().toString(), program.toString()));
 
         assertSucceeds(visit, lines);
         assertThat(lines).contains("// prints " + visit.text());

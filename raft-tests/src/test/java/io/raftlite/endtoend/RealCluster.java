@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -97,6 +98,22 @@ final class RealCluster implements AutoCloseable {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
+    /** Returns a command that starts a JVM with little CPU time. Nodes keep their collector: their limits depend on it. */
+    static List<String> quickJava(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                java(),
+                C1_ONLY,
+                // Most methods of a short program end before compiling them pays.
+                "-XX:Tier3InvocationThreshold=2000",
+                "-XX:Tier3MinInvocationThreshold=1000",
+                "-XX:Tier3CompileThreshold=15000",
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
     static Path nodeJar() {
         return built("raft-node/target/raft-node.jar");
     }
@@ -104,7 +121,7 @@ final class RealCluster implements AutoCloseable {
     /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
     static List<String> nodeCommand() {
         List<String> command = new ArrayList<>(List.of(java(), C1_ONLY, HEAP));
-        command.addAll(ClassDataArchive.options());
+        command.addAll(ClassDataArchive.NODE.options());
         command.addAll(List.of("-jar", nodeJar().toString()));
         return command;
     }
@@ -123,7 +140,9 @@ final class RealCluster implements AutoCloseable {
 
     /** Returns the command that starts the client's jar as quickly as possible, without its arguments. */
     static List<String> clientCommand() {
-        return new ArrayList<>(List.of(java(), C1_ONLY, "-jar", clientJar().toString()));
+        List<String> command = quickJava("-jar", clientJar().toString());
+        command.addAll(1, ClassDataArchive.CLIENT.options());
+        return command;
     }
 
     List<String> names() {
@@ -221,7 +240,7 @@ final class RealCluster implements AutoCloseable {
 
     /** Gives a new node its address; once it is started, it asks the node {@code via} to become a member. */
     void prepare(String name, String via) {
-        ports.put(name, FreePorts.find(1).get(0));
+        ports.put(name, FreePorts.next());
         joined.put(name, via);
     }
 

@@ -41,8 +41,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Locks, elections, registrations and cached keys on a real cluster, also while it loses its leader. */
+@Execution(ExecutionMode.CONCURRENT)
 class RecipesTest {
     private static final Duration LONG = Duration.ofSeconds(40);
     private static final Duration SECOND = Duration.ofSeconds(1);

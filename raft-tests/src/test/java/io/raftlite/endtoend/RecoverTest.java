@@ -18,9 +18,9 @@ import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.OfflineGroups;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.Registers;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,9 +56,7 @@ class RecoverTest {
 
     private void found(String ids) throws Exception {
         for (String id : ids.split(",", -1)) {
-            try (ServerSocket free = new ServerSocket(0)) {
-                addresses.put(id, URI.create("http://localhost:" + free.getLocalPort()));
-            }
+            addresses.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         start(ids);
     }
@@ -205,10 +203,12 @@ class RecoverTest {
 
         assertValue("", "kept");
         assertThat(admin().identity().id()).isEqualTo(first.groups().get(0).cluster());
+        await().atMost(WAIT).until(() -> !Files.exists(directory.resolve("C/recovery")));
         assertThat(recover("A", "B").staged()).isFalse();
     }
 
     @Test
+    @Tag("long")
     void a_lost_node_that_returns_before_the_restart_gets_no_majority_from_a_survivor() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -223,6 +223,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_survivor_starts_although_its_contact_is_back_in_the_old_cluster() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -240,6 +241,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_fixed_group_does_not_join_a_recovered_one_with_its_name() throws Exception {
         hasGroups = true;
         found("A,B,C");
@@ -257,11 +259,12 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void lost_founders_on_empty_disks_join_a_survivor_that_their_settings_do_not_name() throws Exception {
         found("A,B");
         write("", "kept");
         Map<String, URI> founders = new TreeMap<>(addresses);
-        addresses.put("C", URI.create("http://localhost:" + FreePorts.find(1).get(0)));
+        addresses.put("C", URI.create("http://localhost:" + FreePorts.next()));
         plain.put("C", RaftNode.start(joining("C", "A")));
         awaitVoters("C", "", "A,B,C");
         stop("A,B");
@@ -287,12 +290,13 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_survivor_that_does_not_know_a_newer_member_does_not_plan_without_it() throws Exception {
         found("A,B,C");
         write("", "old");
         catchUp("C", "");
         stop("C");
-        addresses.put("D", URI.create("http://localhost:" + FreePorts.find(1).get(0)));
+        addresses.put("D", URI.create("http://localhost:" + FreePorts.next()));
         plain.put("D", RaftNode.start(joining("D", "A")));
         write("", "kept");
         catchUp("D", "");
@@ -313,6 +317,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void the_doctor_asks_for_the_restarts_that_a_recovery_still_needs() throws Exception {
         found("A,B,C,D");
         write("", "kept");
@@ -337,6 +342,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void lost_founders_on_empty_disks_join_whether_they_return_before_or_after_the_recovery() throws Exception {
         found("A,B,C");
         write("", "kept");
@@ -357,6 +363,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void lost_founders_that_still_name_a_backup_do_not_found_the_old_cluster_again() throws Exception {
         flags = builder -> builder.restore(Path.of("../raft-node/src/test/resources/backups/release-1.2.raft"));
         found("A,B,C");
@@ -400,6 +407,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_killed_survivor_still_knows_that_the_last_change_of_the_catalog_is_committed() throws Exception {
         hasGroups = true;
         found("A");

@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class RollingRestartTest {
     void clients_of_a_load_balancer_notice_nothing() throws Exception {
         DeployFilesTest.require("haproxy", "it is a package of most systems");
         start("--drain", "5s");
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         String settings = Readme.read("raft-node/docs/networks.md")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks("haproxy")

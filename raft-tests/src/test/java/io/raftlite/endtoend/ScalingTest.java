@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Members;
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

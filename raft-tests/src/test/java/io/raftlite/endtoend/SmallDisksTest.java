@@ -33,7 +33,6 @@ class SmallDisksTest {
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                "-Draft.fork=" + Integer.getInteger("raft.fork", 0),
                 "-cp",
                 System.getProperty("java.class.path"),
                 SmallDisksScenario.class.getName(),

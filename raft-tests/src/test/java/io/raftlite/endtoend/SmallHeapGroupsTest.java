@@ -3,22 +3,25 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class SmallHeapGroupsTest {
     @TempDir
     Path directory;
 
     @Test
     void a_node_with_a_heap_of_64_mb_creates_and_serves_stores() throws Exception {
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         List<String> command = RealCluster.nodeCommand();
         command.replaceAll(option -> option.startsWith("-Xmx") ? "-Xmx64m" : option);
         command.addAll(List.of("--groups", "--id", "A", "--port", String.valueOf(port)));

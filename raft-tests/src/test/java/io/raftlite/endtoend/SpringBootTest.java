@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.Main;
+import io.raftlite.ports.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -46,7 +47,7 @@ class SpringBootTest {
     @TempDir
     static Path directory;
 
-    private static final int PORT = FreePorts.find(1).get(0);
+    private static final int PORT = FreePorts.next();
     private static Readme page;
     private static String classPath;
 
@@ -122,7 +123,7 @@ class SpringBootTest {
                 .filter(line -> !line.matches("raft\\.members\\.[BC]=.*"))
                 .collect(Collectors.joining("\n"));
         Files.writeString(directory.resolve("application.properties"), alone);
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         try (RunningProcess service = run("com.example.CounterService", "--raft.id=A", "--server.port=" + port)) {
             service.awaitLine("its start", line -> line.contains("Started CounterService"));
 
@@ -145,7 +146,7 @@ class SpringBootTest {
         Files.writeString(
                 directory.resolve("application.properties"),
                 page.blocks("properties").get(1));
-        int port = FreePorts.find(1).get(0);
+        int port = FreePorts.next();
         try (RunningProcess service = run(
                 "com.example.CounterService",
                 "--server.port=" + port,

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Does what the page about state on disk describes, with its programs, each member in a process of its own. */
+@Tag("jvm")
 class StateOnDiskGuideTest {
     @TempDir
     Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import java.net.URI;
 import java.nio.ByteBuffer;

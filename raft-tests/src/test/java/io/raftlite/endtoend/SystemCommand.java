@@ -2,10 +2,19 @@ package io.raftlite.endtoend;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Runs a system command, and waits for its exit. */
 final class SystemCommand {
     private SystemCommand() {}
+
+    /** Returns words as a shell needs them: a path may have spaces. */
+    static String quoted(List<String> words) {
+        return words.stream()
+                .map(word -> "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
 
     /**
      * Runs a program and returns what it printed.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes with certificates: their leader is killed, and a plain cluster becomes one with TLS and back. */
+@Tag("long")
 class TlsClusterTest {
     private static final List<String> NAMES = List.of("A", "B", "C");
     private static final Duration TIMEOUT = RunningProcess.LIMIT;
@@ -134,7 +136,6 @@ class TlsClusterTest {
     }
 
     @Test
-    @Tag("long")
     void a_plain_cluster_changes_to_tls_and_back_node_by_node() throws Exception {
         NAMES.forEach(name -> start(name, "http"));
         try (RaftClient client = client("http", "https")) {

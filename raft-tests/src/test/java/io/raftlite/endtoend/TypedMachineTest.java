@@ -9,6 +9,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.TypedClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Origin;
 import io.raftlite.typed.Codec;
@@ -157,8 +158,7 @@ class TypedMachineTest {
     @TempDir
     Path data;
 
-    private final URI address =
-            URI.create("http://localhost:" + FreePorts.find(1).get(0));
+    private final URI address = URI.create("http://localhost:" + FreePorts.next());
     private NodeConfig config;
     private Stock stock = new Stock();
     private RaftNode node;
@@ -169,8 +169,6 @@ class TypedMachineTest {
     void start() throws Exception {
         config = NodeConfig.builder("stock", "A", Map.of("A", address))
                 .data(data)
-                .heartbeat(Duration.ofMillis(20))
-                .electionTimeout(Duration.ofMillis(100))
                 .build();
         node = RaftNode.start(config, stock);
         client = RaftClient.connect(address.toString());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.RaftClient;
 import io.raftlite.endtoend.BankNode.Deposit;
 import io.raftlite.endtoend.BankNode.Sum;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.raftlite.ports.FreePorts;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -46,10 +47,7 @@ final class WipedMajority {
                 () -> cluster.hasStableConfiguration("A") && number("A", "configurationIndex") > 0);
         String add =
                 "{\"change\":\"add\",\"id\":\"http://127.0.0.1:%1$d\",\"url\":\"http://127.0.0.1:%1$d\",\"voter\":false}";
-        assertThat(cluster.post(
-                                "A",
-                                "/api/v1/members",
-                                add.formatted(FreePorts.find(1).get(0)))
+        assertThat(cluster.post("A", "/api/v1/members", add.formatted(FreePorts.next()))
                         .statusCode())
                 .isEqualTo(200);
         // The leader has opened no stream to C yet, so the first one has the new index.

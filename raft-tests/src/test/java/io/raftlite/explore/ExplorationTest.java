@@ -35,6 +35,7 @@ class ExplorationTest {
     @ParameterizedTest
     @MethodSource("scopes")
     @Tag("long")
+    @Tag("search")
     void no_interleaving_violates_a_guarantee(Scope scope) {
         explore(scope);
     }

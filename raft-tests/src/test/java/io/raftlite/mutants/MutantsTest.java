@@ -45,7 +45,6 @@ class MutantsTest {
     private static final long SEEDS = Long.getLong("raft.mutant.seeds", 1_000);
     private static final long SCENARIOS = 20;
     private static final Pattern ONLY = Pattern.compile(System.getProperty("raft.mutant", ""));
-    private static final Integer QUARTER = Integer.getInteger("raft.mutant.quarter");
     private static final Path TABLE = Path.of("target", "mutants.md");
 
     /** Separates the violated rule in a message from the details of one case, which follow a colon. */
@@ -76,6 +75,7 @@ class MutantsTest {
                 "log time goes by the leader's clock",
                 "a response of an earlier membership counts"
             })
+    @Tag("long")
     void deliberate_fault_is_noticed(String name) throws Exception {
         Mutant mutant = Mutants.all().stream()
                 .filter(each -> each.name().equals(name))
@@ -86,11 +86,10 @@ class MutantsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("mutants")
     void every_deliberate_fault_is_noticed() throws Exception {
         List<Mutant> mutants = Mutants.all().stream()
                 .filter(mutant -> ONLY.matcher(mutant.name()).find())
-                .filter(mutant -> QUARTER == null || Math.floorMod(mutant.name().hashCode(), 4) == QUARTER)
                 .toList();
         List<Detection> catches = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(2);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.undertow.server.handlers.PathHandler;
@@ -36,6 +36,7 @@ import javax.net.SocketFactory;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +77,7 @@ class BatchConnectionTest {
     Path directory;
 
     private SocketFactory sockets = SocketFactory.getDefault();
-    private URI url = URI.create("http://localhost:" + FreePorts.find(1).get(0));
+    private URI url = URI.create("http://localhost:" + FreePorts.next());
     private final Blocked blocked = new Blocked();
     private RaftGroups node;
 
@@ -244,6 +245,7 @@ class BatchConnectionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void a_client_that_reads_late_gets_every_response(boolean hasTls) throws Exception {
         start(hasTls ? encrypted() : config(), "orders");
         String value = "v".repeat(200_000);

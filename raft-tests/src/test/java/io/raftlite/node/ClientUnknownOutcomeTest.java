@@ -8,12 +8,12 @@ import com.sun.net.httpserver.HttpServer;
 import io.raftlite.RaftException;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.http.CallHandler;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallReader;
 import io.raftlite.node.calls.CallWriter;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -57,7 +57,7 @@ class ClientUnknownOutcomeTest {
         leader.createContext("/", this::answer);
         leader.start();
         String address = "http://127.0.0.1:" + leader.getAddress().getPort();
-        URI own = URI.create("http://localhost:" + FreePorts.find(1).get(0));
+        URI own = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config = NodeConfig.builder(
                         "raft", own.toString(), Map.of(own.toString(), own, address, URI.create(address)))
                 .inMemory()
@@ -133,7 +133,7 @@ class ClientUnknownOutcomeTest {
     @Test
     @Tag("long")
     void an_applied_command_is_never_reported_as_not_applied() throws Exception {
-        URI dead = URI.create("http://127.0.0.1:" + FreePorts.find(1).get(0));
+        URI dead = URI.create("http://127.0.0.1:" + FreePorts.next());
         try (RaftClient client = RaftClient.builder()
                 .endpoints(List.of(dead, follower.config().advertise()))
                 .timeout(Duration.ofSeconds(4))

@@ -11,7 +11,7 @@ import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -50,7 +50,6 @@ class FindingGroupsTest {
     private void start(String id, boolean hasCatalog) throws NodeException {
         RaftGroups.Builder node = RaftGroups.builder(NodeConfig.builder("shop", id, members)
                 .data(directory.resolve(id))
-                .electionTimeout(Duration.ofMillis(300))
                 .build());
         nodes.put(id, (hasCatalog ? node.stores() : node).start());
     }
@@ -85,6 +84,7 @@ class FindingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_client_follows_a_group_that_moves_is_deleted_and_is_created_again() throws Exception {
         startThree(true);
         try (RaftClient client = clientOfA(WAIT)) {

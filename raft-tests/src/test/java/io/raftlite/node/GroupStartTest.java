@@ -3,7 +3,7 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.Registers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,8 +23,7 @@ class GroupStartTest {
     Path directory;
 
     private final HttpClient client = HttpClient.newHttpClient();
-    private final URI address =
-            URI.create("http://localhost:" + FreePorts.find(1).get(0));
+    private final URI address = URI.create("http://localhost:" + FreePorts.next());
     private RaftGroups node;
 
     @BeforeEach
@@ -78,7 +77,7 @@ class GroupStartTest {
     @Test
     void a_joining_node_may_name_members_that_only_the_cluster_knows(@TempDir Path other) throws Exception {
         node.group("sums", new Registers()).ready().join();
-        URI own = URI.create("http://localhost:" + FreePorts.find(1).get(0));
+        URI own = URI.create("http://localhost:" + FreePorts.next());
 
         try (RaftGroups joining = RaftGroups.start(
                 NodeConfig.joining("D", own, address).data(other).build())) {

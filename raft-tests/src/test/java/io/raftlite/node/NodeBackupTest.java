@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.Notes;
 import io.raftlite.node.backup.RestoreProtocol;
@@ -15,6 +14,7 @@ import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.store.KeyValueNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -75,8 +75,6 @@ class NodeBackupTest {
     private void start(Map<String, URI> members, String id, Start start) throws NodeException {
         nodes.add(start.start(NodeConfig.builder("raft", id, members)
                 .data(directory.resolve(id))
-                .heartbeat(Duration.ofMillis(20))
-                .electionTimeout(Duration.ofMillis(200))
                 .build()));
     }
 

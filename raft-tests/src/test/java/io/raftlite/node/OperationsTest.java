@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.NodeId;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.InputStream;
@@ -134,6 +134,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void the_startup_probe_skips_a_group_without_a_leader_after_a_full_restart() throws Exception {
         startAll();
         nodes.values().parallelStream().forEach(RaftGroups::close);
@@ -178,6 +179,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void the_metrics_of_the_catalogs_leader_list_a_group_until_it_is_deleted() throws Exception {
         for (String id : IDS) {
             nodes.put(id, RaftGroups.builder(config(id)).stores().start());
@@ -249,6 +251,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void a_drained_node_keeps_leading_until_its_only_successor_has_applied_the_log() throws Exception {
         CompletableFuture<Void> unblocked = new CompletableFuture<>();
         NodeConfig ofB = NodeConfig.builder("shop", "B", members)
@@ -296,6 +299,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void only_the_copy_of_a_removed_member_is_pruned() throws Exception {
         startAll();
         assertThatThrownBy(() -> client.admin().pruneGroup("one", "C"))

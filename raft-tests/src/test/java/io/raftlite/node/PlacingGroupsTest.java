@@ -11,7 +11,7 @@ import io.raftlite.client.Groups;
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -124,6 +124,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void concurrent_creates_at_one_node_spread_their_groups() {
         assertThat(nodes.get("A")
                         .create("first", "store", Set.of("A", "B", "C"), WAIT)
@@ -141,6 +142,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_plan_does_not_move_a_later_group_with_the_same_name() throws Exception {
         for (String name : List.of("kept", "replaced")) {
             assertThat(nodes.get("A")
@@ -165,6 +167,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_move_to_a_node_that_has_stopped_times_out_and_the_next_plan_skips_its_group() {
         assertThat(nodes.get("A")
                         .create("orders", "store", Set.of("A", "B"), WAIT)
@@ -197,6 +200,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void the_client_of_a_group_ignores_later_changes_of_the_builder() {
         assertThat(admin.createGroup("orders", "store", 3, WAIT)).isTrue();
         RaftClient.Builder builder =
@@ -209,6 +213,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_that_has_lost_its_data_gets_no_group() throws Exception {
         for (String node : List.of("A", "B")) {
             await("the registration of C").atMost(WAIT).until(() -> get(node, "/api/v1/groups")

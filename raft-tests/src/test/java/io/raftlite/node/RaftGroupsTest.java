@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.Registers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,7 +33,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class RaftGroupsTest {
     private static final List<String> IDS = List.of("A", "B", "C");
 
@@ -312,6 +315,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void each_node_leads_its_share_also_after_it_has_come_back() throws Exception {
         for (RaftGroups node : nodes.values()) {
             startAll(node);
@@ -341,6 +345,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void the_port_is_open_until_each_group_has_ended_whoever_closes_it() throws Exception {
         RaftNode group = nodes.get("A").group("alone", Set.of("A"), new Registers());
         CountDownLatch leads = new CountDownLatch(1);

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.backup.Notes;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class SlowBackupTest {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Semaphore lineFeeds = new Semaphore(0);
-    private final int port = FreePorts.find(1).get(0);
+    private final int port = FreePorts.next();
     private volatile Step copy = () -> {};
     private volatile Step read = () -> {};
     private ServerSocket proxy;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.NodeId;
-import io.raftlite.endtoend.FreePorts;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.sim.Registers;
 import java.io.IOException;
 import java.net.InetAddress;

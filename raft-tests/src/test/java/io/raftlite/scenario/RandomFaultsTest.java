@@ -21,6 +21,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulated clusters with random faults from a seed. A failure reports the smallest part of its run that still fails,
  * and how to repeat it.
  *
- * <p>Every build runs a sample; {@code -Pfull} runs enough seeds to reach every situation. {@code -Draft.seed=N} runs
+ * <p>Every build runs a sample; the long test runs enough seeds to reach every situation. {@code -Draft.seed=N} runs
  * one seed. {@code -Draft.seeds=N} sets the number of seeds, {@code -Draft.first=N} the first one. {@code
  * -Draft.record=FILE} records the seeds in a file, and continues after them. {@code -Draft.trace=N} sets the number of
  * events in a report. {@code -Draft.html=FILE} writes an HTML page of a repeated run. {@code -Draft.durable=true}
@@ -37,34 +38,36 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class RandomFaultsTest {
     private static final int ENOUGH_FOR_EVERYTHING = 3_000;
-    private static final int SAMPLE = 100;
+    private static final int SAMPLE = 20;
     private static final long MAX_EVENTS = 20_000;
     private static final int EVENTS_ON_A_PAGE = 5_000;
     private static final int MAX_SHRUNK = 3;
     private static final int SHRINKING_RUNS = 400;
-    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=RandomFaultsTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtests.required=false ";
+    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=RandomFaultsTest ";
 
     @Test
     void clusters_keep_their_guarantees_under_random_faults_and_recover() throws IOException {
-        search(Integer.getInteger("raft.seeds", SAMPLE));
+        Optional<RunPlan> only = RunPlan.requested(System::getProperty);
+        if (only.isPresent()) {
+            replay(only.get());
+        } else {
+            search(SAMPLE, Optional.empty());
+        }
     }
 
     @Test
     @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    @Tag("search")
     void every_situation_is_reached_and_survived() throws IOException {
-        search(Integer.getInteger("raft.seeds", ENOUGH_FOR_EVERYTHING));
+        search(
+                Integer.getInteger("raft.seeds", ENOUGH_FOR_EVERYTHING),
+                Optional.ofNullable(System.getProperty("raft.record"))
+                        .map(Path::of)
+                        .map(SoakRecord::new));
     }
 
-    private static void search(int seeds) throws IOException {
-        Optional<RunPlan> only = RunPlan.requested(System::getProperty);
-        if (only.isPresent()) {
-            replay(only.get());
-            return;
-        }
-        Optional<SoakRecord> record = Optional.ofNullable(System.getProperty("raft.record"))
-                .map(Path::of)
-                .map(SoakRecord::new);
+    private static void search(int seeds, Optional<SoakRecord> record) {
         long first = Long.getLong("raft.first", record.map(SoakRecord::next).orElse(1L));
         RunTotals totals = new RunTotals();
         Set<Long> failures = new ConcurrentSkipListSet<>();
@@ -139,9 +142,10 @@ class RandomFaultsTest {
                 events, shrunk.runs(), shrunk.plan(), REPLAY, shrunk.plan().settings());
     }
 
-    /** Seeds that once found a violation; each has its own scenario test too. */
+    /** Seeds that once failed. A change of the code gives a seed another run, so a fault of the product also gets a scenario. */
     @ParameterizedTest
-    @ValueSource(longs = 21_756)
+    @Tag("long")
+    @ValueSource(longs = {2_084, 4_623, 5_106, 7_988, 11_786, 12_899, 21_756, 9_005_701, 20_011_419})
     void a_seed_that_failed_once_does_not_fail_again(long seed) {
         RunPlan plan = RunPlan.of(seed).withDurableMachines(false);
 

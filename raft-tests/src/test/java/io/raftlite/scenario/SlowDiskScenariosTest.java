@@ -9,6 +9,7 @@ import io.raftlite.sim.Faults;
 import io.raftlite.sim.SimServer;
 import io.raftlite.sim.Simulation;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ class SlowDiskScenariosTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1500", "3, 700", "3, 1500", "3, 3000", "5, 1500"})
+    @Tag("long")
     void a_cluster_whose_disks_are_all_slow_elects_and_serves(int size, long fsyncMillis) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Simulation cluster = withLongTimeouts(size, seed);

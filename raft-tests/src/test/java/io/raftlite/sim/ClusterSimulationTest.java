@@ -50,6 +50,7 @@ class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void the_key_value_store_survives() {
         ClusterSimulation.Report report = ClusterSimulation.of(KeyValueMachine::new)
                 .commands(random -> WordListMachine.bytes(

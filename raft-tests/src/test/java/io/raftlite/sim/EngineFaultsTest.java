@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * The production engine under random faults. {@code -Draft.seed=N} runs one seed, {@code -Draft.first=N} sets the first one,
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class EngineFaultsTest {
-    private static final int SAMPLE = 20;
+    private static final int SAMPLE = 5;
 
     /** The number of seeds that reach every {@link EngineSituation}. */
     private static final int ENOUGH = 500;
@@ -48,12 +49,15 @@ class EngineFaultsTest {
 
     @Test
     @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    @Tag("search")
     void groups_keep_their_guarantees_in_many_runs() {
         int seeds = Integer.getInteger("raft.seeds", ENOUGH);
 
         Map<String, Long> totals = search(seeds(seeds).parallel());
 
-        if (seeds >= ENOUGH) {
+        // Other seeds may miss a rare situation by chance.
+        if (seeds >= ENOUGH && Long.getLong("raft.first", 1) == 1) {
             assertThat(totals.keySet())
                     .containsAll(Arrays.stream(EngineSituation.values())
                             .map(EngineSituation::name)

@@ -9,8 +9,7 @@ import java.util.TreeMap;
  */
 public final class EngineSeedRunner {
     private static final int SHRINKING_RUNS = 30;
-    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=EngineFaultsTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtests.required=false ";
+    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=EngineFaultsTest ";
 
     private final Class<?> entryPoint;
 

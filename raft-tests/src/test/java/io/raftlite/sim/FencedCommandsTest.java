@@ -7,10 +7,12 @@ import io.raftlite.replica.Origin;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each leader fences its commands by its term, and keeps submitting them after it is deposed. */
+@Tag("long")
 class FencedCommandsTest {
     private static final int LEADERSHIPS = 6;
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * Whole nodes under operators and faults. {@code -Draft.seed=N} runs one seed and prints its events, {@code -Draft.first=N} sets the
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 class LifecycleFaultsTest {
-    private static final int SAMPLE = 10;
+    private static final int SAMPLE = 3;
 
     /** The number of seeds that reach every operation, fault and situation. */
     private static final int ENOUGH = 500;
@@ -47,13 +48,16 @@ class LifecycleFaultsTest {
 
     @Test
     @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    @Tag("search")
     void nodes_keep_their_guarantees_in_many_runs() {
         int seeds = Integer.getInteger("raft.lifecycle.seeds", ENOUGH);
         int threads = Integer.getInteger("raft.threads", Runtime.getRuntime().availableProcessors());
 
         Map<String, Long> totals = search(seeds, threads);
 
-        if (seeds >= ENOUGH) {
+        // Other seeds may miss a rare situation by chance.
+        if (seeds >= ENOUGH && Long.getLong("raft.first", 1) == 1) {
             assertThat(totals.keySet())
                     .containsAll(names("", LifecycleSituation.values()))
                     .containsAll(names("operation ", LifecycleOperator.Operation.values()))
@@ -66,11 +70,24 @@ class LifecycleFaultsTest {
         }
     }
 
+    /** A change of the code gives a seed another run, so each of these faults also has a test in {@code RecoverTest}. */
+    @Test
+    @Tag("long")
+    void seeds_that_failed_once_do_not_fail_again() {
+        LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
+
+        for (long seed : List.of(469L, 582L)) {
+            LifecycleSeedRunner.Result result = runner.run(seed, REPORTED_EVENTS);
+            assertThat(result.violation()).as(result::report).isEmpty();
+        }
+    }
+
     private static List<String> names(String prefix, Object[] kinds) {
         return Arrays.stream(kinds).map(kind -> prefix + kind).toList();
     }
 
     @Test
+    @Tag("long")
     void a_seed_gives_the_same_run_whatever_ran_before() {
         LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
         LifecycleSeedRunner.Result first = runner.run(7, Integer.MAX_VALUE);

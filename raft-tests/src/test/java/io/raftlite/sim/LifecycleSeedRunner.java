@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 
 /** Runs seeds of the lifecycle behind an {@link EngineClassLoader}, one at a time. Only classes of the JDK cross its border. */
 public final class LifecycleSeedRunner {
-    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=LifecycleFaultsTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtests.required=false -Draft.seed=";
+    private static final String REPLAY =
+            "replay it: mvn -pl raft-tests -am verify -Dtest=LifecycleFaultsTest -Draft.seed=";
 
     /**
      * The result of a seed.

@@ -15,6 +15,7 @@ import io.raftlite.sim.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker with histories that are known to be linearizable or not. */
@@ -231,8 +232,9 @@ class LinearizabilityCheckerTest {
 
     /** The brute-force checker tries every order, with and without each operation of unknown outcome. */
     @Test
+    @Tag("long")
     void small_histories_get_the_same_verdict_as_by_brute_force() {
-        long first = System.nanoTime();
+        long first = Long.getLong("raft.first", 1);
         int violations = 0;
         for (long seed = first; seed < first + 20_000; seed++) {
             List<Operation> history = new RandomHistory(seed, 3, 1, 6).anything();

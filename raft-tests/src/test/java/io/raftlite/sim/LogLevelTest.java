@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** A failed seed is debugged with more logging, so the log level must not change its run. */
-@Isolated
+@Tag("long")
 class LogLevelTest {
     private static final int CORE_SEEDS = 25;
     private static final int ENGINE_SEEDS = 3;

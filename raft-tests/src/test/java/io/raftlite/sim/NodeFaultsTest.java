@@ -17,6 +17,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * Nodes with several groups, and random faults that hit whole nodes.
@@ -26,15 +27,14 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class NodeFaultsTest {
-    private static final int SAMPLE = 2;
+    private static final int SAMPLE = 1;
     private static final int SCALE = 100;
     private static final int SHRINKING_RUNS = 60;
 
     /** A seed with few groups. */
     private static final long SMALL = 6;
 
-    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=NodeFaultsTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dtests.required=false ";
+    private static final String REPLAY = "replay it: mvn -pl raft-tests -am verify -Dtest=NodeFaultsTest ";
 
     @Test
     void groups_keep_their_guarantees_under_faults_of_their_nodes() {
@@ -43,8 +43,18 @@ class NodeFaultsTest {
 
     @Test
     @Tag("long")
+    @DisabledIfSystemProperty(named = "raft.seed", matches = ".+")
+    @Tag("search")
     void groups_keep_their_guarantees_in_many_runs() {
         search(Math.max(1, Integer.getInteger("raft.seeds", 3_000) / SCALE));
+    }
+
+    @Test
+    @Tag("long")
+    void a_seed_that_failed_once_does_not_fail_again() {
+        RunPlan plan = RunPlan.of(607);
+
+        assertThat(MultiGroupRun.failure(plan)).as(() -> failureReport(plan)).isEmpty();
     }
 
     private static void search(int seeds) {

@@ -142,6 +142,7 @@ class ResourceTrackerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void the_contract_closes_everything(boolean isDurable) {
         StateMachineContract contract = StateMachineContract.of(machine(isDurable))
                 .commands(WordListMachine::drawn)

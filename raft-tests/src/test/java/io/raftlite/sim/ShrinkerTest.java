@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
@@ -68,6 +69,7 @@ class ShrinkerTest {
 
     /** The disk reports a write as durable, and loses it in a crash; so the shrunk plan needs only one crash. */
     @Test
+    @Tag("long")
     void a_failure_by_a_disk_that_lies_is_shrunk_to_a_crash_that_shows_it() {
         RunPlan failing = LongStream.iterate(1, seed -> seed + 1)
                 .mapToObj(RunPlan::of)

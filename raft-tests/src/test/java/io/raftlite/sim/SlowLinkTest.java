@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleBiFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowLinkTest {
     @ParameterizedTest
     @CsvSource({"1, 25", "20, 15", "1, 300", "20, 60"})
+    @Tag("long")
     @SuppressWarnings("unchecked")
     void catching_up_costs_little_more_than_the_missing_bytes(int groups, int commands) throws Exception {
         var run = (ToDoubleBiFunction<Integer, Integer>) new EngineClassLoader(Map.of())

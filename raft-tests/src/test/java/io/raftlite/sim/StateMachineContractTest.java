@@ -128,6 +128,7 @@ class StateMachineContractTest {
     }
 
     @Test
+    @Tag("long")
     void the_registers_of_the_simulator_pass() {
         StateMachineContract.of(Registers::new)
                 .commands(random -> {
@@ -141,6 +142,7 @@ class StateMachineContractTest {
     }
 
     @Test
+    @Tag("long")
     void the_key_value_store_passes() {
         StateMachineContract.of(KeyValueMachine::new)
                 .commands(random -> {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +69,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void correct_queue_survives_faults_for_days_with_receipts_that_match() {
         ClusterSimulation.Report report =
                 cluster(() -> queue(Bug.NONE)).seeds(1, SEEDS).run();
@@ -88,6 +90,7 @@ class TimersInTheKitTest {
             TIMER_CHANGES_STATE | scheduledCommand changes nothing | state
             TIMER_THROWS        | scheduledCommand throws nothing  | scheduledCommand throws nothing
             """)
+    @Tag("long")
     void broken_timeout_is_found_alone_and_in_a_cluster(Bug bug, String alone, String inCluster) {
         assertFails(contract(() -> queue(bug))::check, alone);
         assertFails(cluster(() -> queue(bug))::run, inCluster);
@@ -128,6 +131,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void machine_without_timers_is_idle_for_days_on_request() {
         StateMachineContract.of(() -> queue(Bug.NEVER_SCHEDULED))
                 .commandsFromResults(this::command)
@@ -198,6 +202,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void queue_in_a_database_passes_with_views_that_need_the_time() {
         int seeds = 2 + SEEDS / 50;
 
@@ -218,6 +223,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void timers_fire_once_under_all_faults() {
         Codec<Alarms.Command> commands = new Alarms().commands();
 

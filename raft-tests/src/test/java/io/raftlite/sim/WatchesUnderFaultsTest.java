@@ -25,6 +25,7 @@ class WatchesUnderFaultsTest {
     private long relists;
 
     @Test
+    @Tag("long")
     void a_watcher_sees_each_change_once_and_in_order_or_lists_the_keys_again() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             run(seed, changeLog -> new SimulatedStore(HISTORY_BYTES, changeLog));

@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -81,6 +82,7 @@ class GroupsExtensionTest {
     }
 
     @Test
+    @Tag("long")
     void the_failure_of_a_test_says_why_a_group_has_halted() {
         cluster.create("halting", "queue", "B");
         RaftNode group = cluster.node("B").find("halting").orElseThrow();

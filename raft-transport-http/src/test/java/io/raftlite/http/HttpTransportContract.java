@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tests for all ways of sending requests. */
@@ -118,6 +119,7 @@ abstract class HttpTransportContract {
     }
 
     @Test
+    @Tag("long")
     void thousands_of_concurrent_appends_arrive_in_the_order_in_which_they_were_sent() throws InterruptedException {
         int count = 2_000;
         Semaphore window = new Semaphore(64);
@@ -326,6 +328,7 @@ abstract class HttpTransportContract {
     }
 
     @Test
+    @Tag("jvm")
     void close_ends_every_thread_and_every_exchange() throws InterruptedException {
         for (int i = 1; i <= 20; i++) {
             a.send(append(a, b, i));

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,7 @@ class PeerHandlerTest {
     }
 
     @Test
+    @Tag("jvm")
     void a_wiped_node_says_so_once_in_its_log() throws Exception {
         headers.put("X-Raft-To-Incarnation", "7");
         Logger logger = (Logger) LoggerFactory.getLogger(AdmissionCheck.class);

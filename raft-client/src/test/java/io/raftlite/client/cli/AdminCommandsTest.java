@@ -523,7 +523,8 @@ class AdminCommandsTest {
     void backup_that_fails_leaves_no_file(@TempDir Path directory) {
         node.on("/api/v1/backup", problem(503, "no-leader", "not-applied", true));
 
-        assertThat(run("backup", directory.resolve("b").toString())).isEqualTo(3);
+        assertThat(run("backup", directory.resolve("b").toString(), "--timeout", "1s"))
+                .isEqualTo(3);
 
         assertThat(directory).isEmptyDirectory();
     }

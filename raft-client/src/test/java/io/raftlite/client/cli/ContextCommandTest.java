@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,6 +119,7 @@ class ContextCommandTest {
     }
 
     @Test
+    @Tag("jvm")
     void the_command_under_a_lock_uses_the_cluster_of_the_lock() throws IOException {
         test.on(
                         "/groups/orders/api/v1/leases",

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -45,7 +46,7 @@ class MachineRoutesTest {
     static void start() throws Exception {
         Map<String, URI> members = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : members.keySet()) {
             // Only A ever leads, however busy this machine is.

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ class CertsCommandTest {
     /** Release 1.1 creates its CA with this builder, and also signs with an RSA key that it finds. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void a_ca_of_release_1_1_still_issues_certificates(boolean isRsa) throws Exception {
         HeldCertificate.Builder builder =
                 new HeldCertificate.Builder().certificateAuthority(0).commonName("Raft Lite trial");

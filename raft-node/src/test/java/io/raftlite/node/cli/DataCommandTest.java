@@ -19,7 +19,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -132,7 +131,6 @@ class DataCommandTest {
         NodeConfig config = NodeConfig.builder("sum", "A", Map.of("A", URI.create("http://localhost:5000")))
                 .data(data)
                 .mounted()
-                .electionTimeout(Duration.ofMillis(200))
                 .build();
         try (RaftNode node = RaftNode.start(config, new DurableSum(true))) {
             node.submit(ByteBuffer.allocate(Long.BYTES)).get(1, TimeUnit.MINUTES);

@@ -11,7 +11,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.Sum;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a node with groups: {@code data}, {@code recover}, {@code --check}, and scheduled backups. */
+@Tag("long")
 class GroupsOfflineTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
@@ -45,7 +46,7 @@ class GroupsOfflineTest {
 
     private void found(String... ids) throws Exception {
         for (String id : ids) {
-            addresses.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            addresses.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : ids) {
             start(id);
@@ -55,7 +56,6 @@ class GroupsOfflineTest {
     private NodeConfig.Builder config(String id) {
         return NodeConfig.builder("raft", id, addresses)
                 .data(directory.resolve(id))
-                .electionTimeout(Duration.ofMillis(300))
                 .backups(directory.resolve("backups"), Duration.ofHours(1), 2);
     }
 
@@ -178,7 +178,6 @@ class GroupsOfflineTest {
     }
 
     @Test
-    @Tag("long")
     void a_copy_that_missed_its_move_and_was_recovered_alone_never_leads() throws Exception {
         found("A", "B", "C", "D", "E");
         create("moved", "A", "B", "C");

@@ -3,7 +3,7 @@ package io.raftlite.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.store.KeyValueNode;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class NodeProgramTest {
 
     /** Picocli prints to standard error if it cannot format a description. */
     @Test
+    @Tag("jvm")
     void help_writes_nothing_to_the_standard_error_stream() {
         PrintStream before = System.err;
         ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -126,7 +128,7 @@ class NodeProgramTest {
 
     @Test
     void a_check_reports_what_a_start_would_refuse() throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         String line = "--id A --port " + port + " --data " + directory.resolve("data");
         KeyValueNode.start(NodeConfigReader.read(
                         Settings.of(Map.of(
@@ -155,7 +157,7 @@ class NodeProgramTest {
     }
 
     private int check(Path data) throws IOException {
-        return run("--id A --port " + OneNode.freePort() + " --data " + data + " --check");
+        return run("--id A --port " + FreePorts.next() + " --data " + data + " --check");
     }
 
     @Test
@@ -167,9 +169,9 @@ class NodeProgramTest {
 
     @Test
     void a_check_asks_the_node_to_join_as_a_start_does() throws IOException {
-        String nobody = "http://localhost:" + OneNode.freePort();
+        String nobody = "http://localhost:" + FreePorts.next();
 
-        assertThat(run("--id A --in-memory --port " + OneNode.freePort() + " --join " + nobody + " --check"))
+        assertThat(run("--id A --in-memory --port " + FreePorts.next() + " --join " + nobody + " --check"))
                 .isEqualTo(1);
 
         assertThat(err.toString()).contains("--join: " + nobody + " does not say which cluster it belongs to");
@@ -179,7 +181,7 @@ class NodeProgramTest {
     void a_wrong_line_of_a_file_is_named_whoever_finds_it() throws IOException {
         Path file = directory.resolve("node.conf");
         String source = " comes from line 3 of " + file + ")";
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
 
         Files.writeString(file, "id=A\nport=" + port + "\npriority=high");
         assertThat(run("--config " + file + " --check")).isEqualTo(2);

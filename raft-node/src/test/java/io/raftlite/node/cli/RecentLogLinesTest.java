@@ -10,10 +10,12 @@ import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.AdminLog;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MarkerFactory;
 
+@Tag("jvm")
 class RecentLogLinesTest {
     private final LoggerContext context = new LoggerContext();
     private final Logger logger = context.getLogger("io.raftlite.Any");

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,10 +21,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** More clients than a node allows. */
+@Tag("jvm")
 class ConnectionLimitTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(ConnectionLimit.class);
@@ -37,7 +40,7 @@ class ConnectionLimitTest {
         logger.setLevel(Level.WARN);
         logger.addAppender(log);
         cluster = OneNode.start();
-        port = OneNode.freePort();
+        port = FreePorts.next();
         MembershipView members = new MembershipView(cluster.node());
         ApiDispatcher pages = new ApiDispatcher(
                 List.of(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.http.BodyReader;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpHandler;
 import io.undertow.util.SameThreadExecutor;
 import java.io.BufferedOutputStream;
@@ -90,7 +90,7 @@ class Http2StreamsTest {
     @Test
     @SuppressWarnings("try") // The server works by being open.
     void a_request_ends_if_its_client_leaves_after_the_response_and_before_the_body() throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         CountDownLatch ended = new CountDownLatch(1);
         HttpHandler refuses = exchange -> {
             Exchanges.whenComplete(exchange, ended::countDown);
@@ -118,7 +118,7 @@ class Http2StreamsTest {
     @EnumSource
     @SuppressWarnings("try") // The server works by being open.
     void a_request_ends_if_its_body_never_comes(Ending ending) throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
         HttpHandler reads = exchange -> {
@@ -175,7 +175,7 @@ class Http2StreamsTest {
     @SuppressWarnings("try") // The server works by being open.
     private static int firstStreamWith(int type, int count, int flags, ConnectionLimit connections, byte[] request)
             throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         URI address = URI.create("http://localhost:" + port);
         HttpHandler neverResponds = new AdmissionFilter(
                 new CrossSiteFilter(address, "localhost", List.of()),

@@ -3,7 +3,7 @@ package io.raftlite.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Connections on which nothing happens. */
 class IdleConnectionCloserTest {
-    private final int port = OneNode.freePort();
+    private final int port = FreePorts.next();
     private final Semaphore ended = new Semaphore(0);
     private final CompletableFuture<HttpServerExchange> busy = new CompletableFuture<>();
     private final CompletableFuture<HttpServerExchange> answered = new CompletableFuture<>();

@@ -3,7 +3,7 @@ package io.raftlite.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.tls.Tls;
 import io.raftlite.tls.TlsFiles;
 import io.undertow.server.HttpHandler;
@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
@@ -36,10 +37,11 @@ class IdleStreamTest {
     private static final String PATH = "/api/v1/submit-batch";
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private final int port = OneNode.freePort();
+    private final int port = FreePorts.next();
     private final ConnectionLimit connections = new ConnectionLimit(100);
     private final CompletableFuture<Void> asked = new CompletableFuture<>();
     private final CompletableFuture<ApiResponse> response = new CompletableFuture<>();
+    private final Semaphore upgrades = new Semaphore(0);
     private SocketFactory sockets = SocketFactory.getDefault();
     private HttpServer server;
 
@@ -62,6 +64,11 @@ class IdleStreamTest {
                 ResponseCodeHandler.HANDLE_404,
                 (opening, target) -> BatchRoute.find(api, Requester.ANYBODY, target),
                 memory);
+        // A client gets the response to its upgrade before the server counts the stream as idle.
+        HttpHandler counted = exchange -> {
+            streams.handleRequest(exchange);
+            exchange.getIoThread().execute(upgrades::release);
+        };
         server = HttpServer.start(
                 new HttpServer.Settings(
                         "localhost",
@@ -69,7 +76,7 @@ class IdleStreamTest {
                         hasTls ? Optional.of(tls()) : Optional.empty(),
                         false,
                         Duration.ofSeconds(5)),
-                new AdmissionFilter(guard, connections, new FixedContext(), Requester.anybody(streams)),
+                new AdmissionFilter(guard, connections, new FixedContext(), Requester.anybody(counted)),
                 new IdleConnectionCloser(limit, LONG, streamTimeout));
     }
 
@@ -104,6 +111,7 @@ class IdleStreamTest {
             head.append((char) in.readByte());
         }
         assertThat(head).startsWith("HTTP/1.1 101");
+        upgrades.acquireUninterruptibly();
         return stream;
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.store.OneNode;
 import io.raftlite.node.store.RawRequest;
+import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -40,7 +41,7 @@ class SlowClientMonitorTest {
     private Path directory;
 
     SlowClientMonitorTest() throws Exception {
-        this.port = OneNode.freePort();
+        this.port = FreePorts.next();
     }
 
     @BeforeEach

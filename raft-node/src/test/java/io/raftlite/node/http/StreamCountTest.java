@@ -2,7 +2,7 @@ package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.handlers.ResponseCodeHandler;
 import java.net.InetAddress;
@@ -12,9 +12,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A {@link BatchConnection} counts as a request of its client. */
+@Tag("jvm")
 class StreamCountTest {
     private static final String CLIENT = "resets its stream";
     private static final String UPGRADE =
@@ -39,7 +41,7 @@ class StreamCountTest {
 
     @Test
     void a_connection_that_is_reset_during_its_upgrade_does_not_count() throws Exception {
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         HttpServer server = HttpServer.start(
                 new HttpServer.Settings("127.0.0.1", port, Optional.empty(), false, Duration.ofSeconds(5)),
                 upgradeAfterReset());

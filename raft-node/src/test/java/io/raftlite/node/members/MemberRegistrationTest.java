@@ -8,7 +8,7 @@ import io.raftlite.Status.RoleName;
 import io.raftlite.http.Security;
 import io.raftlite.node.calls.FakeCallContext;
 import io.raftlite.node.http.HttpServer;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class MemberRegistrationTest {
     @ParameterizedTest
     @CsvSource({"own, 1", "recovered, 0"})
     void a_node_asks_only_its_own_cluster_to_add_it(String cluster, int requests) throws IOException {
-        URI contact = URI.create("http://localhost:" + OneNode.freePort());
+        URI contact = URI.create("http://localhost:" + FreePorts.next());
         List<String> paths = new CopyOnWriteArrayList<>();
         HttpServer server = HttpServer.start(
                 new HttpServer.Settings("localhost", contact.getPort(), Optional.empty(), true, Duration.ofSeconds(5)),

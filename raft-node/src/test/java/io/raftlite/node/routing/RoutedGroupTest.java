@@ -9,7 +9,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.http.Security;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.ApiResponse;
-import io.raftlite.node.store.OneNode;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
 import io.undertow.Undertow;
 import io.undertow.util.HttpString;
@@ -69,7 +69,7 @@ class RoutedGroupTest {
 
     private final ByteBudget memory = ByteBudget.ofHeap();
     private final RoutingClient client = new RoutingClient(Security.NONE, Optional.empty(), LONG, memory, memory);
-    private final int healthyPort = OneNode.freePort();
+    private final int healthyPort = FreePorts.next();
     private final Undertow healthy = Undertow.builder()
             .addHttpListener(healthyPort, "127.0.0.1", exchange -> exchange.getResponseHeaders()
                     .put(new HttpString(ApiResponse.INDEX), 7)

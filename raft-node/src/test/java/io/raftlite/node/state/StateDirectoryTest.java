@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -50,6 +51,7 @@ class StateDirectoryTest {
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
+    @Tag("jvm")
     void a_start_fsyncs_directories_that_an_earlier_start_has_only_created(@TempDir Path other) throws IOException {
         Path events = other.resolve("events.jfr");
         try (Recording recording = new Recording()) {

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class DataDirectoryTest {
     }
 
     @Test
+    @Tag("jvm")
     void a_second_open_in_one_process_leaves_the_lock_of_the_first() throws Exception {
         Path link =
                 Files.createSymbolicLink(temporary.resolve("link"), Files.createDirectory(temporary.resolve("data")));

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,7 @@ class FormatTest {
     /** Java formats numbers with Arabic or Thai digits in these languages, unless it gets another locale. */
     @ParameterizedTest
     @ValueSource(strings = {"ar-EG", "th-TH-u-nu-thai", "tr"})
+    @Tag("jvm")
     void names_and_numbers_are_the_same_in_every_language(String language) throws Exception {
         copyOf("format-1");
         Locale before = Locale.getDefault();

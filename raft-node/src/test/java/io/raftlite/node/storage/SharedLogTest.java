@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SharedLogTest {
@@ -472,6 +473,7 @@ class SharedLogTest {
     }
 
     @Test
+    @Tag("long")
     void nothing_acknowledged_is_lost_when_the_machine_stops_at_any_moment() throws IOException {
         for (int seed = 1; seed <= 300; seed++) {
             Random random = new Random(seed);

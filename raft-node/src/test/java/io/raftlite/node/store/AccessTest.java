@@ -15,6 +15,7 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.CommandFrames;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
@@ -95,14 +96,14 @@ class AccessTest {
                         new AccessRights("old", TokenRole.ADMIN, ""), old, Optional.of(LocalDate.parse("2020-01-31")))
                 .text());
         Files.write(file, lines);
-        int one = OneNode.freePort();
-        int other = OneNode.freePort();
+        int one = FreePorts.next();
+        int other = FreePorts.next();
         leader = KeyValueNode.start(Flags.config(flags("A", one, other)));
         Map<String, String> flags = flags("B", other, one);
         flags.put("priority", "0");
         follower = KeyValueNode.start(Flags.config(flags));
         application = RaftNode.start(
-                Flags.config(flags("C", OneNode.freePort(), 0)), Machines.named("C"), AccessTest::withPage);
+                Flags.config(flags("C", FreePorts.next(), 0)), Machines.named("C"), AccessTest::withPage);
         for (RaftNode node : List.of(leader, follower, application)) {
             node.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
@@ -516,7 +517,7 @@ class AccessTest {
     void a_key_stays_that_of_its_client_while_a_member_has_not_reported_its_version() throws Exception {
         String path = "/api/v1/machine/submit";
         sendWithKey(application, "write", path, "SET x=1", "before");
-        String silent = "http://localhost:" + OneNode.freePort();
+        String silent = "http://localhost:" + FreePorts.next();
         String learner = "{\"change\":\"add\",\"id\":\"" + silent + "\",\"url\":\"" + silent + "\",\"voter\":false}";
         assertThat(outcome(send(application, "admin", "POST", "/api/v1/members", learner)))
                 .isEqualTo("200");
@@ -666,7 +667,7 @@ class AccessTest {
 
     @Test
     void a_node_with_the_same_tokens_becomes_a_member_by_itself() throws Exception {
-        Map<String, String> flags = flags("D", OneNode.freePort(), 0);
+        Map<String, String> flags = flags("D", FreePorts.next(), 0);
         flags.put("join", application.config().advertise().toString());
         try (RaftNode joining = RaftNode.start(Flags.config(flags), Machines.named("D"))) {
             var members = application
@@ -708,6 +709,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void an_administrative_change_is_a_line_in_the_log_without_the_token() throws Exception {
         List<String> lines = logged(() -> send(
                 leader,
@@ -722,6 +724,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void a_malformed_administrative_request_is_a_line_in_the_log_too() throws Exception {
         List<String> lines = logged(() -> {
             send(leader, "admin", "POST", "/api/v1/members", "no\nJSON");
@@ -739,6 +742,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void a_change_is_a_line_in_the_log_without_the_value() throws Exception {
         String transaction =
                 "{\"then\":[{\"set\":\"app/a\",\"value\":\"VALUE\"},{\"delete\":\"app/b\"},{\"get\":\"app/c\"}]}";
@@ -760,6 +764,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void refused_requests_of_a_sender_are_one_line_in_the_log_without_the_key() throws Exception {
         List<String> lines = logged(() -> {
             send(leader, "refused", "DELETE", "/api/v1/kv/SECRET", "");
@@ -773,6 +778,7 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void a_refused_command_of_a_batch_is_a_line_in_the_log() throws Exception {
         List<String> lines = logged(
                 () -> send(leader, "batch", "POST", "/api/v1/submit-batch", "{\"command\":\"SET SECRET=VALUE\"}"));
@@ -784,10 +790,11 @@ class AccessTest {
     }
 
     @Test
+    @Tag("long")
     void a_refused_web_page_is_a_line_in_the_log() throws Exception {
         List<String> lines;
         // The other nodes have just logged a line about unauthenticated clients at this address.
-        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("A", OneNode.freePort(), 0)))) {
+        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("A", FreePorts.next(), 0)))) {
             HttpRequest page = HttpRequest.newBuilder(URI.create(fresh.config().advertise() + "/api/v1/status"))
                     .header("Origin", "http://example.org")
                     .build();

@@ -20,6 +20,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -224,6 +225,7 @@ class ApiRequestsTest {
     }
 
     @Test
+    @Tag("jvm")
     void a_response_before_the_end_of_the_body_is_no_failure_of_the_server() throws Exception {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

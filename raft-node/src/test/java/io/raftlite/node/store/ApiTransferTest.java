@@ -10,6 +10,7 @@ import io.raftlite.node.http.FileTransfers;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.Route;
+import io.raftlite.ports.FreePorts;
 import io.undertow.Undertow;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -37,8 +38,8 @@ class ApiTransferTest {
 
     @Test
     void a_follower_that_must_not_forward_points_to_the_leader_before_the_backup_comes() throws Exception {
-        int portA = OneNode.freePort();
-        int portB = OneNode.freePort();
+        int portA = FreePorts.next();
+        int portB = FreePorts.next();
         try (RaftNode leader = OneNode.startOneOfTwo("A", portA, portB, "100");
                 RaftNode follower = OneNode.startOneOfTwo("B", portB, portA, "0")) {
             awaitLeader(leader);
@@ -56,7 +57,7 @@ class ApiTransferTest {
 
     @Test
     void a_node_without_a_leader_says_so_before_the_backup_comes() throws Exception {
-        try (RaftNode alone = OneNode.startOneOfTwo("A", OneNode.freePort(), OneNode.closedPort(), "100");
+        try (RaftNode alone = OneNode.startOneOfTwo("A", FreePorts.next(), OneNode.closedPort(), "100");
                 RawRequest restore = new RawRequest(alone.config().port(), "POST /api/v1/restore", HUGE_BYTES)) {
             assertThat(restore.head()).startsWith("HTTP/1.1 503 ").contains("\r\nX-Raft-Outcome: not-applied\r\n");
         }
@@ -71,7 +72,7 @@ class ApiTransferTest {
                 List.of(),
                 Optional.of(request -> Optional.empty()),
                 request -> CompletableFuture.completedFuture(ApiResponse.text("kept")));
-        int port = OneNode.freePort();
+        int port = FreePorts.next();
         try (OneNode cluster = OneNode.start()) {
             ApiDispatcher dispatcher = new ApiDispatcher(
                     List.of(route),

@@ -7,6 +7,7 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Origin;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,7 +19,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,12 +54,10 @@ class ClientKeysTest {
                         .toList());
         Map<String, URI> members = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
-            members.put(id, URI.create("http://localhost:" + OneNode.freePort()));
+            members.put(id, URI.create("http://localhost:" + FreePorts.next()));
         }
         for (String id : List.of("A", "B")) {
             NodeConfig config = NodeConfig.builder("keys", id, members)
-                    .heartbeat(Duration.ofMillis(30))
-                    .electionTimeout(Duration.ofMillis(300))
                     .tokens(file)
                     .inMemory()
                     .build();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,8 +39,8 @@ class ConditionalRequestsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        int portA = OneNode.freePort();
-        int portB = OneNode.freePort();
+        int portA = FreePorts.next();
+        int portB = FreePorts.next();
         leader = OneNode.startOneOfTwo("A", portA, portB, "100", "election-timeout", "2s");
         follower = OneNode.startOneOfTwo("B", portB, portA, "0", "election-timeout", "2s");
         for (RaftNode node : List.of(leader, follower)) {
@@ -219,6 +221,7 @@ class ConditionalRequestsTest {
 
     /** Each client appends a character to the value that it has read; a lost update would be a missing character. */
     @Test
+    @Tag("long")
     void no_update_is_lost_whoever_writes_at_the_same_time() throws Exception {
         int writers = 6;
         int updates = 15;

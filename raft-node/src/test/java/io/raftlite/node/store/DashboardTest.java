@@ -7,6 +7,7 @@ import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.cli.Flags;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -47,14 +48,7 @@ class DashboardTest {
                 tokens,
                 TokenLine.of(rights, TokenLine.newToken(), Optional.empty()).text());
         guarded = KeyValueNode.start(Flags.config(
-                "id",
-                "A",
-                "port",
-                String.valueOf(OneNode.freePort()),
-                "in-memory",
-                "true",
-                "tokens",
-                tokens.toString()));
+                "id", "A", "port", String.valueOf(FreePorts.next()), "in-memory", "true", "tokens", tokens.toString()));
     }
 
     @AfterAll

@@ -8,8 +8,10 @@ import io.raftlite.node.api.ProcessLog;
 import io.raftlite.node.api.ProcessReport;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("jvm")
 class DiagnosisTest {
     @AfterEach
     void forget() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,8 +90,8 @@ class EveryNodeTest {
 
     @Test
     void a_follower_that_a_program_starts_responds_like_a_leader_of_the_command_line() throws Exception {
-        int one = OneNode.freePort();
-        int other = OneNode.freePort();
+        int one = FreePorts.next();
+        int other = FreePorts.next();
         URI leading = URI.create("http://localhost:" + one);
         URI following = URI.create("http://localhost:" + other);
         NodeConfig program = NodeConfig.builder("raft", "B", Map.of("A", leading, "B", following))

@@ -12,6 +12,7 @@ import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ class EveryRouteTest {
             lines.add(TokenLine.of(rights, token, Optional.empty()).text());
         }
         HeldCertificate own = certificate("A", "localhost");
-        URI address = URI.create("https://localhost:" + OneNode.freePort());
+        URI address = URI.create("https://localhost:" + FreePorts.next());
         node = KeyValueNode.start(NodeConfig.builder("routes", "A", Map.of("A", address))
                 .tls(new TlsConfig(
                         Files.writeString(directory.resolve("A.pem"), own.certificatePem()),

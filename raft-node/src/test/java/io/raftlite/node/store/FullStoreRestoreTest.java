@@ -8,6 +8,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,7 +37,7 @@ class FullStoreRestoreTest {
 
     @BeforeEach
     void fill(@TempDir Path directory) throws Exception {
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         node = OneNode.startNode(
                 NodeConfig.builder("raft", "A", Map.of("A", address)).inMemory().build(), machine);
         backup = directory.resolve("backup");

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistoryBudgetTest {
@@ -73,6 +74,7 @@ class HistoryBudgetTest {
     }
 
     @Test
+    @Tag("long")
     void stores_that_reuse_the_pages_of_each_other_read_only_their_own_changes() {
         HistoryBudget small = new HistoryBudget(4_000, 500);
         List<CompletableFuture<Void>> runs = Stream.of("a", "b", "c")

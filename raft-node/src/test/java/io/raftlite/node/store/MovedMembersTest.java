@@ -10,6 +10,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes whose members restart at other addresses than those in the configuration. */
+@Tag("long")
 class MovedMembersTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -52,7 +54,7 @@ class MovedMembersTest {
         awaitLeader("A").register().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         nodes.remove("A").close();
 
-        ports.put("C", OneNode.freePort());
+        ports.put("C", FreePorts.next());
         start("C", "C");
 
         assertThat(awaitLeader("C").status().self()).isEqualTo(NodeId.of("B"));
@@ -60,12 +62,11 @@ class MovedMembersTest {
     }
 
     @Test
-    @Tag("long")
     void all_find_each_other_by_peers_that_say_where_they_are_now() throws Exception {
         startAll();
         nodes.values().forEach(RaftNode::close);
 
-        ports.replaceAll((name, port) -> OneNode.freePort());
+        ports.replaceAll((name, port) -> FreePorts.next());
         startAll();
     }
 
@@ -79,10 +80,10 @@ class MovedMembersTest {
             node.takeSnapshot().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         }
         nodes.values().forEach(RaftNode::close);
-        ports.replaceAll((name, port) -> OneNode.freePort());
+        ports.replaceAll((name, port) -> FreePorts.next());
         startAll();
 
-        URI address = URI.create("http://localhost:" + OneNode.freePort());
+        URI address = URI.create("http://localhost:" + FreePorts.next());
         RaftNode joiner =
                 KeyValueNode.start(NodeConfig.joining("D", address, URI.create("http://localhost:" + ports.get("A")))
                         .data(directory.resolve("D"))
@@ -96,7 +97,6 @@ class MovedMembersTest {
     }
 
     @Test
-    @Tag("long")
     void a_copy_of_a_members_data_is_refused_wherever_it_says_it_is() throws Exception {
         startAll();
         nodes.remove("C").close();
@@ -105,7 +105,7 @@ class MovedMembersTest {
         start("C", "C");
         awaitLeader("C");
 
-        ports.put("C", OneNode.freePort());
+        ports.put("C", FreePorts.next());
         assertThatThrownBy(() -> start("C", "copy"))
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("already runs at http://localhost:" + port);
@@ -121,13 +121,12 @@ class MovedMembersTest {
 
     /** The old machine of the member returns, together with one that does not know of the move. */
     @Test
-    @Tag("long")
     void a_member_that_moved_goes_on_though_its_old_data_is_started_at_its_old_address() throws Exception {
         startAll();
         nodes.remove("A").close();
         nodes.remove("C").close();
         copy("C", "old");
-        int old = ports.put("C", OneNode.freePort());
+        int old = ports.put("C", FreePorts.next());
         start("C", "C");
         RaftNode moved = nodes.get("C");
         String address = "http://localhost:" + ports.get("C");
@@ -168,7 +167,7 @@ class MovedMembersTest {
 
     private void startAll() throws Exception {
         for (String name : new String[] {"A", "B", "C"}) {
-            ports.computeIfAbsent(name, unused -> OneNode.freePort());
+            ports.computeIfAbsent(name, unused -> FreePorts.next());
         }
         for (String name : ports.keySet()) {
             start(name, name);

@@ -8,10 +8,10 @@ import io.raftlite.node.cli.Flags;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Route;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,15 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /** An in-memory cluster of one node for HTTP requests. */
 public final class OneNode implements AutoCloseable {
     /**
      * Who starts the node. Both kinds have the same HTTP API, but their commands reach the leader by different paths.
+     *
+     * <p>The short election timeout only speeds up the start: no other voter could depose this one on a busy machine.
      */
     enum Starter {
         COMMAND_LINE {
@@ -43,7 +43,7 @@ public final class OneNode implements AutoCloseable {
             NodeConfig config(String cluster) {
                 return Flags.config(
                         "id", "A",
-                        "port", String.valueOf(freePort()),
+                        "port", String.valueOf(FreePorts.next()),
                         "in-memory", "true",
                         "cluster", cluster,
                         "heartbeat", "20ms",
@@ -53,7 +53,7 @@ public final class OneNode implements AutoCloseable {
         PROGRAM {
             @Override
             NodeConfig config(String cluster) {
-                return NodeConfig.builder(cluster, "A", Map.of("A", URI.create("http://localhost:" + freePort())))
+                return NodeConfig.builder(cluster, "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
                         .inMemory()
                         .heartbeat(Duration.ofMillis(20))
                         .electionTimeout(Duration.ofMillis(100))
@@ -65,9 +65,6 @@ public final class OneNode implements AutoCloseable {
     }
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final int PORTS = 2_500;
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
 
     /** Bound, and not listening. */
     private static final Queue<Socket> CLOSED = new ConcurrentLinkedQueue<>();
@@ -155,24 +152,6 @@ public final class OneNode implements AutoCloseable {
                 priority));
         flags.addAll(List.of(more));
         return KeyValueNode.start(Flags.config(flags.toArray(String[]::new)));
-    }
-
-    /**
-     * Returns a port that nobody listens on, and never the same twice.
-     *
-     * <p>A node that is started again must find its port free. So ports lie below those that systems give to outgoing
-     * connections, and test classes that run at the same time have ports of their own.
-     */
-    public static int freePort() {
-        int first = 10_000 + Integer.getInteger("raft.fork", 0) % 9 * PORTS;
-        while (true) {
-            int port = first + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS);
-            try (ServerSocket socket = new ServerSocket(port)) {
-                return socket.getLocalPort();
-            } catch (IOException inUse) {
-                // The next one may be free.
-            }
-        }
     }
 
     /**

@@ -6,6 +6,7 @@ import static io.raftlite.node.store.ApiResponses.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -129,8 +130,8 @@ class ParametersTest {
 
     @Test
     void a_redirect_spells_booleans_as_a_leader_of_an_earlier_release_reads_them() throws Exception {
-        int portA = OneNode.freePort();
-        int portB = OneNode.freePort();
+        int portA = FreePorts.next();
+        int portB = FreePorts.next();
         try (RaftNode leader = OneNode.startOneOfTwo("A", portA, portB, "100");
                 RaftNode follower = OneNode.startOneOfTwo("B", portB, portA, "0")) {
             follower.await(status -> !status.leader().isNone(), Duration.ofMinutes(1))

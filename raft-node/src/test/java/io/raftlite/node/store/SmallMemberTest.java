@@ -6,6 +6,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,11 +37,11 @@ class SmallMemberTest {
 
     @BeforeEach
     void start() throws Exception {
-        URI first = URI.create("http://localhost:" + OneNode.freePort());
+        URI first = URI.create("http://localhost:" + FreePorts.next());
         leader = OneNode.startNode(
                 NodeConfig.builder("raft", "A", Map.of("A", first)).inMemory().build(), large);
         submit("SET big=" + "x".repeat(50_000));
-        URI second = URI.create("http://localhost:" + OneNode.freePort());
+        URI second = URI.create("http://localhost:" + FreePorts.next());
         joiner = OneNode.startNode(
                 NodeConfig.joining("D", second, first).inMemory().build(), small);
         joiner.ready().join();

@@ -6,6 +6,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.FakeLeader;
 import io.raftlite.node.cli.Flags;
+import io.raftlite.ports.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class StoreMonitorTest {
                     "id",
                     "A",
                     "port",
-                    "" + OneNode.freePort(),
+                    "" + FreePorts.next(),
                     "peers",
                     small.address().toString(),
                     "in-memory",

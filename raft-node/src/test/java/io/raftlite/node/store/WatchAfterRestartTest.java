@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
+import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,19 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that restarts knows the changes that are in its log, but not those in its snapshot. */
 class WatchAfterRestartTest {
-    private final String port = String.valueOf(OneNode.freePort());
+    private final String port = String.valueOf(FreePorts.next());
     private final URI url = URI.create("http://localhost:" + port);
 
     @TempDir
     Path directory;
 
     private RaftNode start() throws Exception {
-        RaftNode node = KeyValueNode.start(Flags.config(
-                "id", "A",
-                "port", port,
-                "data", directory.toString(),
-                "heartbeat", "20ms",
-                "election-timeout", "100ms"));
+        RaftNode node = KeyValueNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()));
         node.ready().get(60, TimeUnit.SECONDS);
         return node;
     }

@@ -7,6 +7,7 @@ import io.raftlite.node.Handover;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.cli.Flags;
+import io.raftlite.ports.FreePorts;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -38,7 +39,7 @@ class WatchInClusterTest {
     void start() throws Exception {
         Map<String, Integer> ports = new TreeMap<>();
         for (String id : List.of("A", "B", "C")) {
-            ports.put(id, OneNode.freePort());
+            ports.put(id, FreePorts.next());
         }
         for (String id : ports.keySet()) {
             nodes.put(id, KeyValueNode.start(config(id, ports)));

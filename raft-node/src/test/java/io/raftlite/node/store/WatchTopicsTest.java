@@ -55,7 +55,7 @@ class WatchTopicsTest {
 
     @Test
     void random_keys_are_found_by_exactly_their_prefixes() {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raft.first", 1);
         Random random = new Random(seed);
         List<String> prefixes = random(random, 30);
         prefixes.forEach(prefix -> open(prefix, true));

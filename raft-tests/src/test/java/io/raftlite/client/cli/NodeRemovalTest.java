@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.client.Groups;
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClient;
-import io.raftlite.endtoend.FreePorts;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
+import io.raftlite.ports.FreePorts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -103,6 +104,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_that_arrives_during_the_removal_moves_too_and_a_deleted_one_does_not_stop_it() {
         create("first", "A", "B", "E");
 
@@ -117,6 +119,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_without_a_quorum_does_not_keep_the_others_on_the_lost_node() {
         create("broken", "A", "D", "E");
         create("healthy", "A", "B", "E");
@@ -144,6 +147,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("long")
     void the_removal_of_the_last_node_of_a_zone_names_the_groups_that_one_zone_can_stop() {
         create("orders", "A", "B", "C");
 

@@ -54,11 +54,12 @@ class SimulatedDataDirectoryTest {
 
     @Test
     void clusters_keep_their_promises_on_the_data_directory_of_production() {
-        search(Long.getLong("raft.disk.seeds", 10));
+        search(10);
     }
 
     @Test
     @Tag("long")
+    @Tag("search")
     void more_clusters_keep_their_promises_on_the_data_directory_of_production() {
         search(Long.getLong("raft.disk.seeds", 100));
     }
@@ -91,7 +92,8 @@ class SimulatedDataDirectoryTest {
                 .plan();
         String events = failure(shrunk).map(SimulationException::getMessage).orElse("");
         return String.format(
-                "%s%n%sreplay it: %s", events, shrunk, shrunk.settings().replace("-Draft.", "-Draft.disk."));
+                "%s%n%sreplay it: mvn -pl raft-tests -am verify -Dtest=SimulatedDataDirectoryTest %s",
+                events, shrunk, shrunk.settings().replace("-Draft.", "-Draft.disk."));
     }
 
     @Test

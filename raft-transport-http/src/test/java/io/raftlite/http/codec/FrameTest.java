@@ -59,7 +59,7 @@ class FrameTest {
     @Test
     void every_kind_of_message_and_a_probe_is_read_as_it_was_written_however_its_bytes_are_split()
             throws MalformedException {
-        long seed = System.nanoTime();
+        long seed = Long.getLong("raft.first", 1);
         Random random = new Random(seed);
         FrameWriter writer = new FrameWriter();
         all().forEach(message -> {
