@@ -1,0 +1,161 @@
+package io.raftlite.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.ports.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the documents' commands that build and install, as printed, in a clone of the last commit. Then builds projects
+ * outside the clone with what was installed.
+ */
+@Tag("installation")
+@ExtendWith(SkipReason.class)
+class InstallationTest {
+    private static final String APPLICATION = "raft-node/docs/your-application.md";
+    private static final Duration LIMIT = Duration.ofMinutes(9);
+    private static final String CORE_TEST = """
+        import java.io.*;
+        import org.junit.jupiter.api.*;
+
+        class CounterTest {
+            @Test
+            void three_replicas_apply_a_command() {
+                ByteArrayOutputStream printed = new ByteArrayOutputStream();
+                System.setOut(new PrintStream(printed, true));
+                Counter.main(new String[0]);
+                Assertions.assertEquals("42", printed.toString().strip());
+            }
+        }
+        """;
+
+    @TempDir
+    static Path home;
+
+    @TempDir
+    Path project;
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void install() throws IOException, InterruptedException {
+        Assumptions.assumeTrue(Files.exists(RealCluster.root().resolve(".git")), "skipped: it takes a git checkout");
+        shareRepositoryWithoutOurArtifacts();
+        List<String> commands = Readme.all().stream()
+                .flatMap(page -> page.mavenCommands().stream())
+                .filter(command -> command.contains("-Dmaven.test.skip"))
+                .distinct()
+                .toList();
+        assertThat(commands).anyMatch(command -> command.endsWith(" install"));
+
+        for (String command : commands) {
+            Path clone = Files.createTempDirectory(home, "a clone");
+            SystemCommand.run("git", "clone", "--quiet", "file://" + RealCluster.root(), clone.toString());
+            run(clone, command);
+        }
+    }
+
+    /** An earlier install must not hide a missing artifact, and this one must not change the user's repository. */
+    private static void shareRepositoryWithoutOurArtifacts() throws IOException {
+        link(JavaPrograms.repository(), home.resolve("repository"), "io");
+        link(JavaPrograms.repository().resolve("io"), home.resolve("repository/io"), "raftlite");
+    }
+
+    private static void link(Path from, Path to, String except) throws IOException {
+        Files.createDirectory(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.filter(each -> !each.endsWith(except)).toList()) {
+                Files.createSymbolicLink(to.resolve(file.getFileName()), file);
+            }
+        }
+    }
+
+    private static RunningProcess start(Path directory, String command) {
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "MAVEN_OPTS",
+                RealCluster.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
+        return RunningProcess.start(directory, List.of("sh", "-c", "exec " + command), environment);
+    }
+
+    private static String run(Path directory, String command) throws InterruptedException {
+        System.out.println(command);
+        try (RunningProcess maven = start(directory, command)) {
+            assertThat(maven.awaitExit(LIMIT)).as(maven::text).isZero();
+            return maven.text();
+        }
+    }
+
+    @Test
+    void each_library_has_its_sources_and_its_javadoc() {
+        for (String library : List.of("raft-core", "raft-transport-http", "raft-node", "raft-client", "raft-tests")) {
+            assertThat(home.resolve("repository/io/raftlite").resolve(library))
+                    .isDirectoryRecursivelyContaining("glob:**-sources.jar")
+                    .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
+        }
+    }
+
+    @Test
+    void a_project_with_only_the_core_passes_a_test() throws Exception {
+        String nodeAndLogback = "(?s)<dependency>\\s*<groupId>io.raftlite</groupId>\\s*<artifactId>raft-node<"
+                + ".*?logback-classic.*?</dependency>";
+        String pom =
+                pom().replaceFirst(nodeAndLogback, Readme.read().blocks("xml").get(0));
+        assertThat(pom).contains("raft-core").doesNotContain("raft-node");
+        Files.writeString(project.resolve("pom.xml"), pom);
+        JavaPrograms.save(
+                Readme.read("raft-node/docs/replica.md").blocks("java").get(0), project.resolve("src/main/java"));
+        JavaPrograms.save(CORE_TEST, project.resolve("src/test/java"));
+
+        assertThat(run(project, "mvn -B verify")).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    @Test
+    void a_project_with_a_node_and_the_test_kit_passes_its_tests_and_starts() throws Exception {
+        Readme testing = Readme.read("raft-node/docs/testing-your-state-machine.md");
+        String kit = testing.blocks("xml").get(0);
+        Files.writeString(project.resolve("pom.xml"), pom().replaceFirst("</dependencies>\\s*<build>", kit + "$0"));
+        for (String source : testing.blocks("java")) {
+            JavaPrograms.save(source, project.resolve(source.contains("@Test") ? "src/test/java" : "src/main/java"));
+        }
+        List<Integer> ports = FreePorts.find(3);
+        Readme counter = Readme.read().onPorts(ports).section("Your own state machine");
+        JavaPrograms.save(counter.blocks("java").get(0), project.resolve("src/main/java"));
+
+        assertThat(run(project, "mvn -B verify")).contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+
+        String command = Readme.read(APPLICATION).mavenCommands().stream()
+                .filter(each -> each.contains("exec:java"))
+                .findFirst()
+                .orElseThrow();
+        try (RunningProcess member = start(project, command)) {
+            URI liveness = URI.create("http://localhost:" + ports.get(0) + "/livez");
+            await().atMost(RunningProcess.LIMIT).ignoreExceptions().untilAsserted(() -> {
+                try (InputStream response = liveness.toURL().openStream()) {
+                    assertThat(response).as(member::text).isNotEmpty();
+                }
+            });
+        }
+    }
+
+    private static String pom() throws IOException {
+        return Readme.read(APPLICATION).blocks("xml").get(0);
+    }
+}
