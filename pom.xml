@@ -46,7 +46,7 @@
         <!-- All lints, less two: "processing" complains about every annotation that no processor claims, and "serial"
              asks for a serialVersionUID in every exception although nothing here is serialized. -->
         <javac.lint>-Xlint:all,-processing,-serial</javac.lint>
-        <!-- The profile "full" adds these checks, and looks at the format of every file. They triple the time of the compiler. -->
+        <!-- The profile "full" adds these checks, and looks at the format of every file. -->
         <javac.doclint />
         <errorprone.main />
         <errorprone.test />

@@ -45,10 +45,8 @@ class ReadmeTest {
                     isJar ? RealCluster.root().resolve(word.replace("../", "")).toString() : word);
         }
         assertThat(command.remove(0)).isEqualTo("java");
-        command.addAll(0, RealCluster.quickJava());
-        if (line.starts("raft-node.jar") || line.starts(COUNTER)) {
-            command.addAll(1, ClassDataArchive.NODE.options());
-        }
+        boolean isNode = line.starts("raft-node.jar") || line.starts(COUNTER);
+        command.addAll(0, isNode ? RealCluster.nodeJava() : RealCluster.quickJava());
         if (line.starts("raft-client.jar")) {
             command.addAll(1, ClassDataArchive.CLIENT.options());
             // A busy machine may need more than the default timeout.

@@ -98,7 +98,7 @@ final class RealCluster implements AutoCloseable {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** Returns a command that starts a JVM with little CPU time. Nodes keep their collector: their limits depend on it. */
+    /** Returns a command that starts a short program with little CPU time. Its collector is not the default one. */
     static List<String> quickJava(String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 java(),
@@ -118,10 +118,16 @@ final class RealCluster implements AutoCloseable {
         return built("raft-node/target/raft-node.jar");
     }
 
-    /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
-    static List<String> nodeCommand() {
+    /** Returns the command that starts the JVM of a node. It has the default collector: a node's limits depend on it. */
+    static List<String> nodeJava() {
         List<String> command = new ArrayList<>(List.of(java(), C1_ONLY, HEAP));
         command.addAll(ClassDataArchive.NODE.options());
+        return command;
+    }
+
+    /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
+    static List<String> nodeCommand() {
+        List<String> command = nodeJava();
         command.addAll(List.of("-jar", nodeJar().toString()));
         return command;
     }

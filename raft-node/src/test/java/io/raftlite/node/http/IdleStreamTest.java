@@ -9,7 +9,6 @@ import io.raftlite.tls.TlsFiles;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.handlers.ResponseCodeHandler;
 import java.io.DataInputStream;
-import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -48,7 +47,7 @@ class IdleStreamTest {
     @TempDir
     Path directory;
 
-    private void start(boolean hasTls, int limit, Duration streamTimeout) throws IOException {
+    private void start(boolean hasTls, int limit, Duration streamTimeout) throws Exception {
         CrossSiteFilter guard = new CrossSiteFilter(URI.create("http://localhost:" + port), "localhost", List.of());
         Route route = new Route(Permission.READ, "POST", PATH, request -> {
             asked.complete(null);
@@ -80,7 +79,7 @@ class IdleStreamTest {
                 new IdleConnectionCloser(limit, LONG, streamTimeout));
     }
 
-    private Tls tls() throws IOException {
+    private Tls tls() throws Exception {
         HeldCertificate own = new HeldCertificate.Builder().build();
         Optional<Path> file = Optional.of(
                 Files.writeString(directory.resolve("own.pem"), own.certificatePem() + own.privateKeyPkcs8Pem()));
@@ -94,7 +93,7 @@ class IdleStreamTest {
         server.close();
     }
 
-    private Socket open() throws IOException {
+    private Socket open() throws Exception {
         Socket stream = sockets.createSocket("localhost", port);
         stream.setSoTimeout(60_000);
         String request = """
@@ -111,7 +110,7 @@ class IdleStreamTest {
             head.append((char) in.readByte());
         }
         assertThat(head).startsWith("HTTP/1.1 101");
-        upgrades.acquireUninterruptibly();
+        assertThat(upgrades.tryAcquire(1, TimeUnit.MINUTES)).as("the upgrade").isTrue();
         return stream;
     }
 
@@ -124,12 +123,12 @@ class IdleStreamTest {
         asked.get(1, TimeUnit.MINUTES);
     }
 
-    private static int status(Socket stream) throws IOException {
+    private static int status(Socket stream) throws Exception {
         DataInputStream in = new DataInputStream(stream.getInputStream());
         return ByteBuffer.wrap(in.readNBytes(in.readInt())).getShort(Integer.BYTES);
     }
 
-    private static boolean ends(Socket stream) throws IOException {
+    private static boolean ends(Socket stream) throws Exception {
         try {
             return stream.getInputStream().read() < 0;
         } catch (SSLException | SocketException cutOff) {
