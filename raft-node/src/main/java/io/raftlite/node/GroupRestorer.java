@@ -145,7 +145,7 @@ record GroupRestorer(ManagedGroups groups, GroupAdmin admin, PeerApiClient peers
         }
         long current = group.founders().values().stream()
                 .flatMap(port -> status(port, Catalog.NAME).stream())
-                .filter(report -> !report.isBefore(1, 3))
+                .filter(report -> !report.isBeforeRelease13())
                 .count();
         if (current <= group.founders().size() / 2) {
             throw new Rejected(

@@ -2,13 +2,13 @@ package io.raftlite.node;
 
 import io.raftlite.EntryId;
 import io.raftlite.Status;
+import io.raftlite.common.Release;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.node.api.DrainRoutes;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.NodeReport;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.api.StoreReport;
-import io.raftlite.node.api.Version;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.backup.RestorableMachine;
@@ -68,7 +68,7 @@ record NodeReporter(
         return new StatusResponse(
                 raft.self().value(),
                 name(),
-                Version.text(),
+                Release.version(),
                 startId,
                 url().toString(),
                 config.tuning().zone(),
@@ -182,7 +182,8 @@ record NodeReporter(
 
     @Override
     public String digestVersion() {
-        return Version.text() + (machine.restorable().hasDatabase() ? " with a database" : "");
+        // Another version of the application may write the same state in another form.
+        return Release.withApplication() + (machine.restorable().hasDatabase() ? " with a database" : "");
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftlite.node.api;
 
 import io.raftlite.EntryId;
+import io.raftlite.common.Release;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.ConnectionLimit;
@@ -87,7 +88,7 @@ final class DiagnosticHandlers {
                 .put("name", node.report().name())
                 .put("at", Instant.now())
                 .put("startedAt", Instant.ofEpochMilli(startMillis))
-                .put("version", Version.text())
+                .put("version", Release.version())
                 .put("java", properties("java.vm.name", "java.vm.version"))
                 .put("system", properties("os.name", "os.version", "os.arch"))
                 .put("processors", process.availableProcessors())

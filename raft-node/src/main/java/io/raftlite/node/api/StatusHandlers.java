@@ -3,6 +3,7 @@ package io.raftlite.node.api;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftlite.Status;
+import io.raftlite.common.Release;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBuilder;
@@ -73,7 +74,7 @@ public final class StatusHandlers {
     CompletableFuture<ApiResponse> version(ApiRequest request) {
         return completedFuture(new JsonBuilder()
                 .put("name", "raft-lite")
-                .put("version", Version.text())
+                .put("version", Release.version())
                 .putIf(!request.sender().isUnauthenticated(), "java", System.getProperty("java.version"))
                 .put("protocol", WIRE_VERSION)
                 // Nodes of release 1.0 ask for the last three.

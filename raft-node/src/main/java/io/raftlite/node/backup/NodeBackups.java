@@ -267,7 +267,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         }
         // A member that does not respond prevents no jump: it gets the leader's snapshot when it is back.
         Optional<NodeId> old = others.entrySet().stream()
-                .filter(member -> member.getValue().isBefore(1, 3))
+                .filter(member -> member.getValue().isBeforeRelease13())
                 .map(Map.Entry::getKey)
                 .findFirst();
         if (old.isPresent()) {

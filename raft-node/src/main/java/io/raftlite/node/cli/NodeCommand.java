@@ -1,11 +1,11 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.common.Release;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.ProcessReport;
-import io.raftlite.node.api.Version;
 import io.raftlite.node.demo.ParentProcessMonitor;
 import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.WriteLog;
@@ -42,7 +42,7 @@ final class NodeCommand {
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("raft-node");
-        spec.versionProvider(() -> new String[] {"raft-node " + Version.text()});
+        spec.versionProvider(() -> new String[] {"raft-node " + Release.version()});
         // Picocli has these two options built in, but reads them from annotations, which takes a tenth of the startup
         // time.
         spec.addOption(OptionSpec.builder("-h", "--help")

@@ -5,8 +5,6 @@ import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The response of another member to {@code GET /api/v1/status}.
@@ -20,8 +18,6 @@ public record PeerReport(String member, boolean hasResponded, StatusResponse sta
         COMMAND_VERSION,
         STORE_LIMIT
     }
-
-    private static final Pattern RELEASE = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})");
 
     /** Returns the report of a member that has not responded. */
     public static PeerReport none(String member) {
@@ -37,14 +33,12 @@ public record PeerReport(String member, boolean hasResponded, StatusResponse sta
         return status.store().map(StatusResponse.Store::storeLimitBytes).orElse(OptionalLong.empty());
     }
 
-    /** Returns whether it runs a release before {@code major.minor}; false if it names none. */
-    public boolean isBefore(int major, int minor) {
-        Matcher release = RELEASE.matcher(status.version());
-        if (!release.lookingAt()) {
-            return false;
-        }
-        int ownMajor = Integer.parseInt(release.group(1));
-        return ownMajor < major || (ownMajor == major && Integer.parseInt(release.group(2)) < minor);
+    /**
+     * Returns whether it responds, and lacks a feature that every release since 1.3 reports. Its version cannot show that: release
+     * 1.3 reports the version of the application in whose jar it is.
+     */
+    public boolean isBeforeRelease13() {
+        return hasResponded && !status.forwards();
     }
 
     /**

@@ -10,12 +10,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PeerReportTest {
     @ParameterizedTest
-    @CsvSource({"1.0.0,true", "1.2.7,true", "1.3.0-SNAPSHOT,false", "1.10.0,false", "2.0.0,false", "'',false"})
-    void releases_are_compared_by_their_numbers(String version, boolean isOlder) {
+    @CsvSource({"1.2.7,false,true", "1.3.0,true,false", "1.0-SNAPSHOT,true,false", "7.1,false,true"})
+    void the_version_of_an_application_does_not_pass_for_the_release(
+            String version, boolean forwards, boolean isOlder) {
         JsonObject status = new JsonObject();
         status.addProperty("version", version);
+        status.addProperty("forwards", forwards);
 
-        assertThat(new PeerReport("A", true, RecordJson.read(StatusResponse.class, status), 0).isBefore(1, 3))
+        assertThat(new PeerReport("A", true, RecordJson.read(StatusResponse.class, status), 0).isBeforeRelease13())
                 .isEqualTo(isOlder);
     }
 }
