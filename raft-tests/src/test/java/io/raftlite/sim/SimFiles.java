@@ -195,12 +195,9 @@ public final class SimFiles {
         return Set.of();
     }
 
-    /**
-     * Returns attributes with only an owner and a file key. The key names the process, because the file locks of a crashed one stay
-     * in a static map.
-     */
+    /** Returns attributes with only an owner and a file key. */
     public static <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options) {
-        String key = SimJvm.current().pid() + ":" + path;
+        String key = path.toString();
         return type.cast(Proxy.newProxyInstance(
                 SimFiles.class.getClassLoader(),
                 new Class<?>[] {type},

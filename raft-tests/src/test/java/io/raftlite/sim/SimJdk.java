@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -45,6 +46,10 @@ public final class SimJdk {
 
     public static Instant now() {
         return Instant.ofEpochMilli(currentTimeMillis());
+    }
+
+    public static Properties getProperties() {
+        return SimJvm.current().properties();
     }
 
     public static UUID randomUUID() {

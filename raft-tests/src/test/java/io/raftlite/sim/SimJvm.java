@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Properties;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -30,7 +31,6 @@ final class SimJvm {
 
     private static SimJvm current;
     private static RuntimeException failure;
-    private static long processes;
 
     /** The tasks that wait for the threads of an executor. */
     private static final class Pool {
@@ -51,7 +51,7 @@ final class SimJvm {
         }
     }
 
-    private final long pid = ++processes;
+    private final Properties properties = new Properties();
     private final SimMachine host;
     private final EventQueue eventQueue;
     private final MemoryVolume volume;
@@ -100,8 +100,9 @@ final class SimJvm {
         return current().eventQueue.now() / FaultContext.MILLI;
     }
 
-    long pid() {
-        return pid;
+    /** Returns the system properties that the process has set. */
+    Properties properties() {
+        return properties;
     }
 
     SimMachine host() {

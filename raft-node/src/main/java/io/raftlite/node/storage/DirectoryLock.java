@@ -11,13 +11,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Prevents two processes, or two nodes in one process, from using the same directory. The lock ends with its process.
  *
  * <p>A process loses its locks on a file when it closes any descriptor of that file. So a lock file that this process
- * holds is never opened a second time; a map has the locks of this process.
+ * holds is never opened a second time. System properties name the directories in use, because all class loaders share those.
  */
 final class DirectoryLock implements AutoCloseable {
     private static final String NAME = "lock";
@@ -26,16 +27,17 @@ final class DirectoryLock implements AutoCloseable {
     /** Windows lets nobody else read locked bytes, so the lock begins behind the process id. It overlaps a lock on the whole file. */
     private static final long LOCKED_FROM = 1 << 20;
 
-    /** The directories in use by this process, by their identity in the file system. */
-    private static final Map<Object, Object> HELD = new ConcurrentHashMap<>();
+    private static final String PROPERTY = "raftlite.locked.";
 
-    private final Object directory;
-    private final Object holder;
+    /** The lock files that were opened while release 1.3 held them in this process. They stay open, for the next attempt. */
+    private static final Map<String, FileChannel> UNCLOSABLE = new ConcurrentHashMap<>();
+
+    private final String key;
     private final @Nullable FileChannel channel;
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private DirectoryLock(Object directory, Object holder, @Nullable FileChannel channel) {
-        this.directory = directory;
-        this.holder = holder;
+    private DirectoryLock(String key, @Nullable FileChannel channel) {
+        this.key = key;
         this.channel = channel;
     }
 
@@ -63,44 +65,45 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     private static DirectoryLock acquire(Path directory, StandardOpenOption... options) throws IOException {
-        Object key = key(directory);
-        Object holder = new Object();
-        if (HELD.putIfAbsent(key, holder) != null) {
+        String key = key(directory);
+        if (System.getProperties().putIfAbsent(key, directory.toString()) != null) {
             throw inUse(PROCESS);
         }
         try {
             Path path = directory.resolve(NAME);
             boolean opens = options.length > 1 || Files.exists(path);
-            return new DirectoryLock(
-                    key, holder, opens ? lock(path, OwnerOnlyFiles.open(path, Set.of(options))) : null);
+            return new DirectoryLock(key, opens ? lock(key, path, options) : null);
         } catch (IOException | RuntimeException failure) {
-            HELD.remove(key, holder);
+            System.getProperties().remove(key);
             throw failure;
         }
     }
 
     /** Returns the same key for every path to the directory. */
-    private static Object key(Path directory) throws IOException {
+    private static String key(Path directory) throws IOException {
         Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
-        return key == null ? directory.toRealPath() : key;
+        return PROPERTY + (key == null ? directory.toRealPath() : key);
     }
 
-    /** Locks the file, or closes it at once: if it were closed later, it could release a lock that this process has by then. */
-    private static FileChannel lock(Path path, FileChannel channel) throws IOException {
-        boolean isLocked = false;
+    private static FileChannel lock(String key, Path path, StandardOpenOption... options) throws IOException {
+        FileChannel channel = UNCLOSABLE.remove(key);
+        if (channel == null) {
+            channel = OwnerOnlyFiles.open(path, Set.of(options));
+        }
         try {
-            isLocked = channel.tryLock(LOCKED_FROM, Long.MAX_VALUE - LOCKED_FROM, false) != null;
-        } catch (OverlappingFileLockException heldHere) {
-            // Another class loader of this process has it.
-        } finally {
-            if (!isLocked) {
-                channel.close();
+            if (channel.tryLock(LOCKED_FROM, Long.MAX_VALUE - LOCKED_FROM, false) != null) {
+                return channel;
             }
+        } catch (OverlappingFileLockException heldHere) {
+            UNCLOSABLE.put(key, channel);
+            throw inUse(PROCESS);
+        } catch (IOException failure) {
+            channel.close();
+            throw failure;
         }
-        if (!isLocked) {
-            throw inUse(Files.readString(path).strip());
-        }
-        return channel;
+        // If the file were closed later, that could release a lock that this process has by then.
+        channel.close();
+        throw inUse(Files.readString(path).strip());
     }
 
     private static StorageException inUse(String holder) {
@@ -123,12 +126,15 @@ final class DirectoryLock implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (isClosed.getAndSet(true)) {
+            return;
+        }
         try {
             if (channel != null) {
                 channel.close();
             }
         } finally {
-            HELD.remove(directory, holder);
+            System.getProperties().remove(key);
         }
     }
 }

@@ -13,13 +13,18 @@ import io.raftlite.Ready;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Storage;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Random;
@@ -110,6 +115,40 @@ class DataDirectoryTest {
             assertThat(lockedByAnotherProcess(link.resolve("lock"))).isTrue();
         }
         assertThat(lockedByAnotherProcess(link.resolve("lock"))).isFalse();
+    }
+
+    @Test
+    @Tag("jvm")
+    void an_open_by_another_class_loader_leaves_the_lock_of_the_first() throws Exception {
+        URL[] classes = {
+            DirectoryLock.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        try (DataDirectory first = open(temporary, BIRTH);
+                URLClassLoader redeployed = new URLClassLoader(classes, ClassLoader.getPlatformClassLoader())) {
+            assertThat(first.isNew()).isTrue();
+            Method acquire =
+                    redeployed.loadClass(DirectoryLock.class.getName()).getDeclaredMethod("acquire", Path.class);
+            acquire.setAccessible(true);
+
+            assertThatThrownBy(() -> acquire.invoke(null, temporary)).cause().hasMessageContaining("in use by process");
+
+            assertThat(lockedByAnotherProcess(temporary.resolve("lock"))).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("jvm")
+    void an_open_leaves_the_lock_of_an_earlier_release_in_this_process() throws Exception {
+        Path file = temporary.resolve("lock");
+        try (FileChannel earlier = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            assertThat(earlier.tryLock()).isNotNull();
+
+            assertThatThrownBy(() -> open(temporary, BIRTH)).hasMessageContaining("in use by process");
+
+            assertThat(lockedByAnotherProcess(file)).isTrue();
+        }
+        open(temporary, BIRTH).close();
+        assertThat(lockedByAnotherProcess(file)).isFalse();
     }
 
     /** Asks a process of its own, for a process does not see its own locks. */
