@@ -466,12 +466,13 @@ public final class GroupsDirectory implements AutoCloseable {
         /** Checkpoints and recovers the log {@code logId}, and creates its marker file, which the recovery makes durable. */
         WriteAheadLog open(Disk disk, long logId, Recoverer recoverer) throws IOException {
             Optional<String> found = marker(disk);
+            // Also without a marker, which a copy of the directory may lack.
+            checkpoint(group);
             if (found.isEmpty()) {
                 // No marker means a clean close, so the directory has the writes that the shared log has dropped.
                 Files.deleteIfExists(data.resolve(SHARED).resolve(LOST + logId));
                 disk.create(marker).close();
             } else if (found.get().equals(marker)) {
-                checkpoint(group);
                 requireNothingLost(data.resolve(SHARED), logId);
             } else {
                 throw lacksSharedLog();

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * </pre>
  *
  * <p>A damaged record in any segment but the last was durable, because a segment is fsynced before the next one is
- * created. Everything is read before anything is changed, so a log that is refused stays as it was.
+ * created. No crash shortens a file, or removes the last segment, so these are damage too. Everything is read before anything is changed, so a log that is refused stays as it was.
  *
  * <p>The bytes after the end of the log are overwritten with zeroes and fsynced before anything is appended. Otherwise
  * a record of the removed tail could reappear after a later crash, behind a new one of the same length. The tail has
@@ -44,7 +44,7 @@ final class LogRecovery {
     private static final String REMEDY = "; nothing was changed: check the disk" + StorageException.REMEDY;
 
     private final Disk disk;
-    private final long logId;
+    private final IdentityFile identity;
     /** {@link Checkpoint#NONE} unless this is the shared log. */
     private final Checkpoint checkpoint;
     /** The last repair runs first: after a crash between two, no old record may follow one that installs the checkpoint. */
@@ -65,10 +65,10 @@ final class LogRecovery {
     private Optional<String> repaired = Optional.empty();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    private LogRecovery(Disk disk, long logId, Checkpoint checkpoint) {
+    private LogRecovery(Disk disk, IdentityFile identity, Checkpoint checkpoint) {
         this.checkpoint = checkpoint;
         this.disk = disk;
-        this.logId = logId;
+        this.identity = identity;
     }
 
     /**
@@ -108,9 +108,8 @@ final class LogRecovery {
     /** Recovers the log of a directory. */
     static Result recover(Disk disk, IdentityFile identity, long segmentBytes, long tailBytes, Executor reserver)
             throws IOException {
-        boolean isShared = identity.birth().cluster().equals(SharedLog.BIRTH.cluster());
         LogRecovery recovery =
-                new LogRecovery(disk, identity.incarnation(), isShared ? Checkpoint.read(disk) : Checkpoint.NONE);
+                new LogRecovery(disk, identity, isShared(identity) ? Checkpoint.read(disk) : Checkpoint.NONE);
         try {
             recovery.readAll();
             BaseSnapshotSelector choice = new BaseSnapshotSelector(
@@ -120,6 +119,7 @@ final class LogRecovery {
             recovery.cleanDirectory();
             recovery.repair();
             recovery.truncateTail();
+            recovery.markLastSegment();
             LogWriter writer = new LogWriter(
                     disk,
                     recovery.segments,
@@ -145,6 +145,10 @@ final class LogRecovery {
             }
             throw failure;
         }
+    }
+
+    private static boolean isShared(IdentityFile identity) {
+        return identity.birth().cluster().equals(SharedLog.BIRTH.cluster());
     }
 
     /**
@@ -196,6 +200,7 @@ final class LogRecovery {
             int offset = readRecords(segment, Math.min(end, checkpoint.position()));
             if (last) {
                 readTail(segment, offset);
+                requireEnd(segment, offset);
             } else if (end != position) {
                 throw corrupt(segment, offset);
             }
@@ -203,6 +208,11 @@ final class LogRecovery {
         if (records == 0 && segments.get(0).header().number() > 1) {
             throw new StorageException(segments.get(0).fileName() + " is corrupt at offset " + SegmentHeader.BYTES
                     + ": term and vote are lost, because the log has no intact record" + REMEDY);
+        }
+        long first = segments.get(0).header().number();
+        // A compaction keeps the last record with entries, so a log that has only votes has lost its earlier files.
+        if (first > 1 && index.firstPosition() == Long.MAX_VALUE && !isShared(identity)) {
+            throw new StorageException("the log file " + SegmentHeader.fileName(first - 1) + " is missing" + REMEDY);
         }
     }
 
@@ -225,7 +235,7 @@ final class LogRecovery {
         Disk.File file = disk.open(name);
         SegmentHeader header = SegmentHeader.read(name, file);
         segments.add(new Segment(header, file, file.sizeBytes()));
-        if (!name.equals(SegmentHeader.fileName(header.number())) || header.logId() != logId) {
+        if (!name.equals(SegmentHeader.fileName(header.number())) || header.logId() != identity.incarnation()) {
             throw new StorageException(name + " belongs to another log: it was copied or renamed" + REMEDY);
         }
         long expected = segments.get(0).header().number() + segments.size() - 1;
@@ -346,6 +356,40 @@ final class LogRecovery {
         }
         if (found.tornBytes() > 0) {
             torn = Optional.of(new OfflineData.Torn(segment.fileName(), offset, found.tornBytes()));
+        }
+    }
+
+    /** Refuses a log that may have continued after {@code offset}: in a part of the file, or in a file, that is missing. */
+    private void requireEnd(Segment last, int offset) throws IOException {
+        if (last.header().hasNext(last.file())) {
+            throw new StorageException(
+                    "the log file " + SegmentHeader.fileName(last.header().number() + 1) + " is missing" + REMEDY);
+        }
+        boolean showsEnd = torn.isEmpty() && last.sizeBytes() - offset >= WalFormat.HEADER_BYTES;
+        long reservedBytes = reservedBytes(last);
+        if (last.sizeBytes() < reservedBytes && !showsEnd) {
+            throw new StorageException(last.fileName() + " was cut short: it has " + last.sizeBytes() + " of "
+                    + reservedBytes + " bytes, and the rest may have had acknowledged writes" + REMEDY);
+        }
+    }
+
+    /** Returns the size with which a segment was created. For a release before 1.4, it is the smallest size that this used. */
+    private long reservedBytes(Segment segment) throws IOException {
+        long recorded = SegmentHeader.reservedBytes(segment.file());
+        if (recorded != 0) {
+            return recorded;
+        }
+        boolean isOfGroup = identity.birth().clusterName().contains("/");
+        return !isOfGroup ? 16 << 20 : segment.header().number() == 1 ? 32 << 10 : 4 << 20;
+    }
+
+    /** Makes the last segment known to the one before it, which a crash or an earlier release has not done. */
+    private void markLastSegment() throws IOException {
+        if (segments.size() > 1) {
+            Segment before = segments.get(segments.size() - 2);
+            if (!before.header().hasNext(before.file())) {
+                before.header().markNext(before.file());
+            }
         }
     }
 

@@ -98,7 +98,7 @@ final class LogWriter implements AutoCloseable {
 
     /** Creates a segment: writes the header first, and then sets the name, so that a named segment is complete. */
     static Segment create(Disk disk, Spare spare, SegmentHeader header) throws IOException {
-        spare.file().write(0, header.encode());
+        spare.file().write(0, header.encode(spare.file().sizeBytes()));
         spare.file().fsync();
         disk.rename(spare.name(), SegmentHeader.fileName(header.number()));
         disk.fsyncDirectory();
@@ -192,7 +192,9 @@ final class LogWriter implements AutoCloseable {
             WalFormat.encodeEnd(endPosition, durablePosition, end);
             spare.file().write(SegmentHeader.BYTES, end.flip());
             SegmentHeader before = current.header();
-            current = create(disk, spare, new SegmentHeader(before.number() + 1, before.logId(), endPosition));
+            Segment next = create(disk, spare, new SegmentHeader(before.number() + 1, before.logId(), endPosition));
+            before.markNext(current.file());
+            current = next;
         } catch (DiskFullException full) {
             // The next attempt uses another file, and replaces this one if it has its name already.
             spare.file().close();

@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.regex.Pattern;
 
 /**
- * The first bytes of a segment file.
+ * The first bytes of a segment file. Two fields after the checksum show that a copy of the directory is incomplete: the size of
+ * the file, and the number of the next segment once that exists. Releases before 1.4 write zeroes there, and do not read them.
  *
  * @param number 1 for the first segment, then increasing
  * @param logId the incarnation of the server that writes this log
@@ -17,6 +18,8 @@ record SegmentHeader(long number, long logId, long startPosition) {
     private static final long MAGIC = 0x524146544C4F4731L; // "RAFTLOG1"
     private static final int VERSION = 1;
     private static final int CHECKED_BYTES = 36;
+    private static final int SIZE_OFFSET = 40;
+    private static final int NEXT_OFFSET = 48;
     private static final Pattern FILE_NAME = Pattern.compile("wal-\\d{16}\\.log");
 
     static String fileName(long number) {
@@ -33,11 +36,27 @@ record SegmentHeader(long number, long logId, long startPosition) {
         return FILE_NAME.matcher(name).matches();
     }
 
-    ByteBuffer encode() {
+    ByteBuffer encode(long sizeBytes) {
         ByteBuffer out = ByteBuffer.allocate(BYTES);
         out.putLong(MAGIC).putInt(VERSION).putLong(number).putLong(logId).putLong(startPosition);
         out.putInt(WalFormat.crc(out, 0, CHECKED_BYTES)).position(0);
-        return out;
+        return out.putLong(SIZE_OFFSET, sizeBytes);
+    }
+
+    /** Returns the size with which a file was created; 0 if an earlier release has created it. */
+    static long reservedBytes(Disk.File file) throws IOException {
+        return file.read(SIZE_OFFSET, Long.BYTES).getLong(0);
+    }
+
+    /** Returns whether the file of this header records that the next segment exists. */
+    boolean hasNext(Disk.File file) throws IOException {
+        return file.read(NEXT_OFFSET, Long.BYTES).getLong(0) == number + 1;
+    }
+
+    /** Records durably that the next segment exists. Its name must be durable by then. */
+    void markNext(Disk.File file) throws IOException {
+        file.write(NEXT_OFFSET, ByteBuffer.allocate(Long.BYTES).putLong(0, number + 1));
+        file.fsync();
     }
 
     static SegmentHeader read(String name, Disk.File file) throws IOException {

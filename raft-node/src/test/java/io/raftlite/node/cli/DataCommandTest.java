@@ -19,6 +19,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -114,8 +115,10 @@ class DataCommandTest {
                     .toList();
         }
         Path last = directory.resolve(segments.get(segments.size() - 1));
-        byte[] bytes = Files.readAllBytes(last);
-        bytes[bytes.length - 1] = 1;
+        byte[] recorded = Files.readAllBytes(last);
+        // The recorded file is smaller than those of a node, and a torn write in a short file is damage.
+        byte[] bytes = Arrays.copyOf(recorded, 16 << 20);
+        bytes[recorded.length - 1] = 1;
         Files.write(last, bytes);
 
         assertThat(run("data", "verify", directory.toString())).isZero();

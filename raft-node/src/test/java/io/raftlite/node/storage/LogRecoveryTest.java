@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class LogRecoveryTest {
     private static final Configuration INITIAL = Configuration.ofVoters(List.of(NodeId.of("A")));
     private static final String FIRST = SegmentHeader.fileName(1);
+    private static final int NEXT_SEGMENT_OFFSET = 48;
 
     private final FaultyDisk disk = new FaultyDisk();
 
@@ -34,7 +35,9 @@ class LogRecoveryTest {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] bytes = disk.contents(FIRST);
                 bytes[at] ^= (byte) (1 << bit);
-                if (isPadding(at)) {
+                if (ByteBuffer.wrap(bytes).getLong(NEXT_SEGMENT_OFFSET) == 2) {
+                    assertThatThrownBy(this::recover).hasMessageContaining(SegmentHeader.fileName(2) + " is missing");
+                } else if (isPadding(at)) {
                     assertThat(recover().state().lastIndex()).isEqualTo(3);
                 } else {
                     assertThatThrownBy(this::recover)

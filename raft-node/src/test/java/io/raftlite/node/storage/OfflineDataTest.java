@@ -12,6 +12,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,12 @@ class OfflineDataTest {
             for (Path file : files.toList()) {
                 Files.copy(file, directory.resolve(String.valueOf(file.getFileName())));
             }
+        }
+        // The recording has small segments. With the size that a node gives them, a torn write does not pass for a cut
+        // file.
+        try (RandomAccessFile last =
+                new RandomAccessFile(directory.resolve(LAST_SEGMENT).toFile(), "rw")) {
+            last.setLength(DataDirectory.SEGMENT_BYTES);
         }
     }
 
