@@ -6,10 +6,13 @@ import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
+import io.undertow.util.Protocols;
 import io.undertow.util.StatusCodes;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +31,7 @@ import okhttp3.Response;
 import okio.BufferedSink;
 import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
+import org.xnio.conduits.StreamSourceConduit;
 
 /** Copies one request to another node, and its response back to the client. Both bodies may have any size; neither is stored. */
 final class ForwardedRequest implements TargetMonitor.Request {
@@ -68,6 +72,9 @@ final class ForwardedRequest implements TargetMonitor.Request {
     private volatile boolean hasResponse;
     private boolean isSent;
 
+    /** The connection's own stream of an HTTP/2 body; see {@link #requireWholeBody}. */
+    private volatile @Nullable StreamSourceConduit stream;
+
     /**
      * Takes over an exchange; the thread of its connection must call this.
      *
@@ -79,6 +86,12 @@ final class ForwardedRequest implements TargetMonitor.Request {
         this.certificate = certificate;
         if (!exchange.isRequestComplete()) {
             SlowClientMonitor.DEFAULT.watchBody(exchange, receivedBytes::get);
+            if (exchange.getProtocol().equals(Protocols.HTTP_2_0)) {
+                exchange.addRequestWrapper((next, same) -> {
+                    stream = next.create();
+                    return stream;
+                });
+            }
         }
         Exchanges.whenComplete(exchange, this::cancel);
     }
@@ -248,6 +261,18 @@ final class ForwardedRequest implements TargetMonitor.Request {
                 sink.write(part, 0, count);
                 receivedBytes.addAndGet(count);
             }
+            requireWholeBody();
+        }
+    }
+
+    /**
+     * Throws if the client has broken off, so that the target gets no last chunk. The exchange reports the end of the body also for
+     * an HTTP/2 stream that was reset or has lost its connection. Only the stream itself tells these apart.
+     */
+    private void requireWholeBody() throws IOException {
+        StreamSourceConduit own = stream;
+        if (own != null && own.read(ByteBuffer.allocate(1)) >= 0) {
+            throw new EOFException("the client has not sent the whole body");
         }
     }
 }
