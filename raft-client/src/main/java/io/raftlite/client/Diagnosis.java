@@ -509,7 +509,7 @@ final class Diagnosis {
                 .findFirst()
                 .orElse(StatusResponse.NONE);
         String zone = status.zone().isEmpty() ? "" : MemberAdvice.ANY_ZONE;
-        return MemberAdvice.join(contact.url(), status.security(), /* hasGroups= */ false, zone);
+        return MemberAdvice.join(contact.url(), status, /* hasGroups= */ false, zone);
     }
 
     private static String failures(long evenVoters) {

@@ -194,7 +194,7 @@ final class GroupsExamination {
                 .findFirst()
                 .filter(contact -> catalog().isPresent())
                 .map(contact -> "start a new node: "
-                        + MemberAdvice.join(contact.url(), contact.response().security(), /* hasGroups= */ true, named))
+                        + MemberAdvice.join(contact.url(), contact.response(), /* hasGroups= */ true, named))
                 .orElse("start your program on a new node, with NodeConfig.joining");
     }
 

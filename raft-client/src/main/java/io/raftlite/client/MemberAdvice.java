@@ -16,15 +16,17 @@ record MemberAdvice(String group) {
     /** The placeholder for a zone that the operator chooses. */
     static final String ANY_ZONE = "ZONE";
 
+    private static final long DEFAULT_ELECTION_MILLIS = 500;
+
     /**
-     * Returns the command that starts a new node. On another machine it must say how the others reach it. The files of TLS and
-     * tokens are placeholders, because a node does not report its paths.
+     * Returns the command that starts a new node. On another machine it must say how the others reach it. The files of TLS,
+     * tokens and backups are placeholders, because a node does not report its paths.
      *
      * @param member the node to join
-     * @param security the protection of that node, which the new one needs too
+     * @param status that of this node, whose settings the new one needs too
      * @param zone that of the new node, or {@link #ANY_ZONE}; empty for none
      */
-    static String join(URI member, StatusResponse.Security security, boolean hasGroups, String zone) {
+    static String join(URI member, StatusResponse status, boolean hasGroups, String zone) {
         String host = member.getHost();
         boolean isHere = host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
         return "raft-node " + (hasGroups ? "--groups " : "")
@@ -32,8 +34,26 @@ record MemberAdvice(String group) {
                 + "--id NEW-ID "
                 + (isHere ? "--port PORT" : "--advertise " + member.getScheme() + "://HOST:PORT --port PORT")
                 + " --join " + DisplayText.shellQuoted(member.toString())
-                + (security.tls() ? " --tls-cert CERT-FILE --tls-key KEY-FILE --tls-ca CA-FILE" : "")
-                + (security.tokens() ? " --tokens TOKENS-FILE" : "");
+                + sharedFlags(status);
+    }
+
+    private static String sharedFlags(StatusResponse status) {
+        StatusResponse.Security security = status.security();
+        long timeoutMillis = status.electionTimeoutMillis();
+        return (security.tls() ? " --tls-cert CERT-FILE --tls-key KEY-FILE --tls-ca CA-FILE" : "")
+                + (security.tlsClients().equals("required") ? " --tls-clients required" : "")
+                + listFlag("--tls-members", security.tlsMembers())
+                + (security.tokens() ? " --tokens TOKENS-FILE" : "")
+                + listFlag("--hosts", security.hosts())
+                + (timeoutMillis == 0 || timeoutMillis == DEFAULT_ELECTION_MILLIS
+                        ? ""
+                        : " --election-timeout " + timeoutMillis + "ms")
+                + (status.leaseReads() ? " --lease-reads" : "")
+                + (status.makesBackups() ? " --backups BACKUP-DIR" : "");
+    }
+
+    private static String listFlag(String flag, List<String> values) {
+        return values.isEmpty() ? "" : " " + flag + " " + DisplayText.shellQuoted(String.join(",", values));
     }
 
     /** Returns how to continue without some nodes. It concerns all groups. */

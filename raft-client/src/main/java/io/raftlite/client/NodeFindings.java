@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,6 +114,13 @@ final class NodeFindings {
                 "finish the upgrade, or go back, one node at a time");
         found.compare(
                 reports, "election timeouts", NodeFindings::timeout, "restart them with the same --election-timeout");
+        String weakest = "the weakest node decides who gets in: restart the nodes, one at a time, with the same ";
+        found.compare(reports, "protection", NodeFindings::protection, weakest + "flags for TLS and --tokens");
+        found.compare(
+                reports,
+                "rules for certificates",
+                NodeFindings::certificateRules,
+                weakest + "--tls-clients and --tls-members");
         found.compareClocks(reports);
         return found.findings;
     }
@@ -167,6 +175,22 @@ final class NodeFindings {
     private static String timeout(StatusReport node) {
         long millis = node.response().electionTimeoutMillis();
         return millis == 0 ? "" : millis + " ms";
+    }
+
+    private static String protection(StatusReport node) {
+        StatusResponse.Security security = node.response().security();
+        return node.isReachable()
+                ? "(" + (security.tls() ? "TLS" : "no TLS") + (security.tokens() ? ", tokens)" : ", no tokens)")
+                : "";
+    }
+
+    /** Returns nothing for a release before 1.4, which does not report them. */
+    private static String certificateRules(StatusReport node) {
+        StatusResponse.Security security = node.response().security();
+        String members = String.join(",", new TreeSet<>(security.tlsMembers()));
+        return security.tlsClients().isEmpty()
+                ? ""
+                : "(clients " + security.tlsClients() + (members.isEmpty() ? "" : ", members " + members) + ")";
     }
 
     /** @param value is empty if a node does not say it */

@@ -435,6 +435,32 @@ class DiagnosisTest {
     }
 
     @Test
+    void a_new_node_admits_nobody_whom_its_contact_refuses_and_makes_backups_too() {
+        String more = """
+            ,"recoveries":1,"electionTimeoutMillis":2000,"leaseReads":true,"makesBackups":true,"security":{"tls":true,
+            "tlsClients":"required","tlsMembers":["a","b"],"hosts":["lb"]}""";
+
+        assertThat(findings(node("A", "leader", member("A", "voter"), more)))
+                .contains("CA-FILE --tls-clients required --tls-members a,b --hosts lb --election-timeout 2000ms"
+                        + " --lease-reads --backups BACKUP-DIR\n");
+    }
+
+    @Test
+    void members_that_admit_different_clients_are_a_problem() {
+        String strict = ",\"security\":{\"tls\":true,\"tlsClients\":\"required\"}";
+        String ofRelease13 = ",\"security\":{\"tls\":true}";
+        StatusReport a = node("A", "leader", ABC, strict);
+        StatusReport c = node("C", "follower", ABC, ofRelease13);
+
+        assertThat(findings(a, node("B", "follower", ABC, strict), c)).isEmpty();
+        assertThat(findings(a, node("B", "follower", ABC, strict.replace("required", "optional")), c))
+                .startsWith(
+                        "the nodes have different rules for certificates: A (clients required), B (clients optional)");
+        assertThat(findings(a, node("B", "follower", ABC, strict), node("C", "follower", ABC, "")))
+                .contains("different protection: A (TLS, no tokens), B (TLS, no tokens), C (no TLS, no tokens)");
+    }
+
+    @Test
     void a_learner_of_the_catalog_is_intended_beside_three_voters() {
         assertThat(findingsOfLearner("_catalog", ABC)).isEmpty();
         assertThat(findingsOfLearner("_catalog", member("A", "voter"))).contains("is a learner");

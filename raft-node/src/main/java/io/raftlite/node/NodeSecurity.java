@@ -158,7 +158,15 @@ final class NodeSecurity implements AutoCloseable {
         boolean hasTls = !isPlainServed();
         boolean hasTokens = config.tuning().tokens().isPresent();
         boolean isOpen = !Addresses.isLoopback(config.bind()) && !(hasTls && hasTokens);
-        return new StatusResponse.Security(hasTls, hasTokens, isOpen, expires());
+        Optional<TlsConfig> files = config.tuning().tls();
+        return new StatusResponse.Security(
+                hasTls,
+                hasTokens,
+                isOpen,
+                expires(),
+                files.filter(TlsConfig::requiresClients).isPresent() ? "required" : "optional",
+                files.map(TlsConfig::members).orElse(List.of()),
+                config.tuning().hosts());
     }
 
     /** Returns the files that only the node's user should be able to read. */

@@ -29,6 +29,7 @@ public record StatusResponse(
         long recoveries,
         Optional<Instant> time,
         long electionTimeoutMillis,
+        @Omitted boolean leaseReads,
         String role,
         long term,
         Optional<LeaderInfo> leader,
@@ -44,6 +45,7 @@ public record StatusResponse(
         OptionalLong transfers,
         Optional<String> slow,
         Optional<String> failingTask,
+        @Omitted boolean makesBackups,
         Optional<String> failingBackup,
         Optional<Store> store,
         @Omitted OptionalLong restoreLimitBytes,
@@ -125,8 +127,18 @@ public record StatusResponse(
      * Who can use the node.
      *
      * @param open whether other machines can reach it without both TLS and tokens to protect it
+     * @param tlsClients {@code required} if clients need a certificate, else {@code optional}; empty before release 1.4
+     * @param tlsMembers the names of which a member's certificate needs one
+     * @param hosts the further host names that clients may use
      */
-    public record Security(boolean tls, boolean tokens, boolean open, Optional<Instant> certificateExpires) {}
+    public record Security(
+            boolean tls,
+            boolean tokens,
+            boolean open,
+            Optional<Instant> certificateExpires,
+            String tlsClients,
+            List<String> tlsMembers,
+            List<String> hosts) {}
 
     /** Returns whether this is the status of a node, and not a response of some other server, or {@link #NONE}. */
     public boolean isFromNode() {
