@@ -50,6 +50,7 @@ record NodeReporter(
         NodeStateMachine machine,
         Optional<DataDirectory> directory,
         Optional<BackupSchedule> schedule,
+        boolean isRunTimeGroup,
         boolean foundsAlone,
         BooleanSupplier awaitsSpace)
         implements NodeReport {

@@ -174,6 +174,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 this.machine,
                 directory,
                 schedule,
+                given.isPresent(),
                 foundsAlone,
                 () -> awaitsSpace);
         this.member = new LocalMember(

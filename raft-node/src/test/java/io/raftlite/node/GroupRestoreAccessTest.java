@@ -25,7 +25,7 @@ import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may create a group from a backup, at a node with TLS and tokens. */
+/** Who may create a group from a backup, and move it, at a node with TLS and tokens. */
 class GroupRestoreAccessTest {
     private static final HeldCertificate CA =
             new HeldCertificate.Builder().certificateAuthority(0).build();
@@ -124,5 +124,32 @@ class GroupRestoreAccessTest {
         } finally {
             node.close();
         }
+    }
+
+    @Test
+    void the_administrator_of_a_group_cannot_move_it_through_its_members() throws Exception {
+        String own = token("same", TokenRole.ADMIN, "orders");
+        String admin = token("ops", TokenRole.ADMIN, "");
+        RaftGroups node = start();
+        try {
+            assertThat(restore(admin)).startsWith("200 ");
+
+            for (String change : List.of("add", "remove", "replace", "move")) {
+                assertThat(changeMember(change, own)).startsWith("403 ");
+            }
+            assertThat(changeMember("promote", own)).doesNotStartWith("403 ");
+            assertThat(changeMember("remove", admin)).doesNotStartWith("403 ");
+        } finally {
+            node.close();
+        }
+    }
+
+    private String changeMember(String change, String token) throws IOException {
+        String body = "{\"change\":\"" + change + "\",\"id\":\"B\",\"by\":\"A\",\"url\":\"" + address + "\"}";
+        return call(
+                new Request.Builder()
+                        .url(address + "/groups/orders/api/v1/members")
+                        .post(RequestBody.create(body, null)),
+                token);
     }
 }

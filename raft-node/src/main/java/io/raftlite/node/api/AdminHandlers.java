@@ -15,6 +15,7 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBody;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
+import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.MembersResponse;
@@ -41,6 +42,7 @@ public final class AdminHandlers {
             "voter", JsonBody.Kind.FLAG,
             "index", JsonBody.Kind.NUMBER,
             "force", JsonBody.Kind.FLAG);
+    private static final List<String> VOTE_CHANGES = List.of("promote", "demote");
     private static final String TRANSFER_FORM = "the body must be a JSON object like {\"to\":\"B\"}, or {}";
 
     private final ServedNode node;
@@ -73,6 +75,10 @@ public final class AdminHandlers {
         JsonBody body = JsonBody.parse(request.body(), CHANGE_FORM, CHANGE_FIELDS);
         ConfigurationChange change =
                 new ConfigurationChange(steps(body), body.number("index", 0), body.flag("force", false));
+        if (node.report().isRunTimeGroup() && !VOTE_CHANGES.contains(body.requireText("change"))) {
+            // These changes move the group, as its route in the catalog does.
+            request.sender().require(Permission.ADMIN_ALL);
+        }
         return gateway.write(request, () -> node.calls().change(change).thenCompose(this::awaitCommitted));
     }
 

@@ -24,6 +24,9 @@ public interface NodeReport {
     /** Returns the id of the cluster. */
     String cluster();
 
+    /** Returns whether this is a group that the catalog has made. */
+    boolean isRunTimeGroup();
+
     Duration electionTimeout();
 
     /** Returns what members must have in common to compare their digests: the release, and the form of the state. */

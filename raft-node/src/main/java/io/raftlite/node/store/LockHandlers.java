@@ -7,6 +7,7 @@ import io.raftlite.common.Timer;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.LongPoll;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
@@ -135,7 +136,7 @@ final class LockHandlers {
         }
         // Threads of a Java client share a lease and a text. Only their idempotency keys keep them apart.
         return request.origin() instanceof Origin.Keyed
-                ? poll(waiter, Consistency.STALE, applied.index(), deadline)
+                ? poll(request, waiter, Consistency.STALE, applied.index(), deadline)
                 : merge(request, step, applied.index(), deadline);
     }
 
@@ -155,7 +156,7 @@ final class LockHandlers {
                                 ? index
                                 : Long.parseLong(
                                         same.get(0).key().substring(step.key().length()));
-                        return poll(new LockWaiter(step.key(), token), Consistency.STALE, index, deadline);
+                        return poll(request, new LockWaiter(step.key(), token), Consistency.STALE, index, deadline);
                     }
                     StoreTransaction removal = new StoreTransaction(
                             List.of(Condition.ofVersion(
@@ -176,18 +177,19 @@ final class LockHandlers {
     private CompletableFuture<ApiResponse> await(ApiRequest request) {
         LockWaiter waiter = LockWaiter.of(request);
         long deadline = deadline(request);
-        return gateway.read(() -> poll(waiter, Consistency.LINEARIZABLE, 0, deadline));
+        return gateway.read(() -> poll(request, waiter, Consistency.LINEARIZABLE, 0, deadline));
     }
 
     private CompletableFuture<ApiResponse> poll(
-            LockWaiter waiter, Consistency consistency, long minIndex, long deadline) {
+            ApiRequest request, LockWaiter waiter, Consistency consistency, long minIndex, long deadline) {
         return gateway.node()
                 .calls()
                 .read(Query.place(waiter.queue, waiter.key()), consistency, minIndex)
-                .thenCompose(applied -> polled(waiter, applied, deadline));
+                .thenCompose(applied -> polled(request, waiter, applied, deadline));
     }
 
-    private CompletableFuture<ApiResponse> polled(LockWaiter waiter, Applied applied, long deadline) {
+    private CompletableFuture<ApiResponse> polled(
+            ApiRequest request, LockWaiter waiter, Applied applied, long deadline) {
         Reply reply = Reply.decode(applied.result());
         if (reply.outcome() == Reply.Outcome.NOT_FOUND) {
             return completedFuture(Problem.LEASE_EXPIRED.response(
@@ -198,13 +200,15 @@ final class LockHandlers {
             return completedFuture(response(waiter, reply.version()));
         }
         CompletableFuture<Void> gone = watches.whenDeleted(reply.text(), applied.index());
-        return Timer.OF_NODES
-                .completeAfter(
+        return LongPoll.of(
+                request,
+                gateway.members(),
+                Timer.OF_NODES.completeAfter(
                         Duration.ofNanos(leftNanos),
                         gone,
                         () -> null,
-                        gateway.node().background())
-                .thenCompose(unused -> poll(waiter, Consistency.STALE, 0, deadline));
+                        gateway.node().background()),
+                () -> poll(request, waiter, Consistency.STALE, 0, deadline));
     }
 
     /** @param ahead the number of waiters before this one */

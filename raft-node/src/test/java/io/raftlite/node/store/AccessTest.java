@@ -1,6 +1,7 @@
 package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -447,6 +448,48 @@ class AccessTest {
         } finally {
             Files.write(file, before);
         }
+    }
+
+    @Test
+    void a_waiter_whose_token_is_removed_gets_no_lock() throws Exception {
+        byte[] before = Files.readAllBytes(file);
+        String token = TokenLine.newToken();
+        TOKENS.put("waiter", token);
+        String line = TokenLine.of(new AccessRights("waiter", TokenRole.WRITE, ""), token, Optional.empty())
+                .text();
+        Files.write(file, (line + "\n").getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
+        try {
+            String lease = field(send(leader, "write", "POST", "/api/v1/leases", "{\"ttl\":\"1h\"}"), "lease");
+            String lock = "/api/v1/locks/job?wait=1m&lease=" + lease;
+            String held = field(send(leader, "write", "POST", lock, "first"), "key");
+            await().atMost(LIMIT).until(() -> statusFor("waiter") == 200);
+            CompletableFuture<HttpResponse<String>> waiting =
+                    CLIENT.sendAsync(request(leader, "waiter", "POST", lock, "second"), BodyHandlers.ofString());
+            await().atMost(LIMIT).until(() -> send(leader, "write", "GET", "/api/v1/kv?prefix=job/", "")
+                    .body()
+                    .contains("second"));
+            Files.write(file, before);
+            await().atMost(LIMIT).until(() -> statusFor("waiter") == 401);
+
+            send(leader, "write", "DELETE", "/api/v1/locks/" + held, "");
+
+            assertThat(outcome(waiting.get(LIMIT.toSeconds(), TimeUnit.SECONDS)))
+                    .isEqualTo("403 forbidden");
+            send(leader, "write", "DELETE", "/api/v1/leases/" + lease, "");
+        } finally {
+            Files.write(file, before);
+        }
+    }
+
+    private static int statusFor(String who) throws Exception {
+        return send(leader, who, "GET", "/api/v1/members", "").statusCode();
+    }
+
+    private static String field(HttpResponse<String> response, String name) {
+        return JsonParser.parseString(response.body())
+                .getAsJsonObject()
+                .get(name)
+                .getAsString();
     }
 
     private static void readToTheEnd(InputStream in) {
