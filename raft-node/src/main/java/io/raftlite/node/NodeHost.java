@@ -354,7 +354,7 @@ final class NodeHost implements EngineHost, AutoCloseable {
     }
 
     /** Returns what the engine of a group needs of its settings. */
-    EngineSettings engineSettings(NodeConfig group) {
+    EngineSettings engineSettings(NodeConfig group, boolean isRunTimeGroup) {
         NodeConfig.Tuning tuning = group.tuning();
         return new EngineSettings(
                 group.name(),
@@ -368,6 +368,7 @@ final class NodeHost implements EngineHost, AutoCloseable {
                 tuning.leaseReads(),
                 tuning.hidesCommands(),
                 !isPlain && tuning.wire() == Wire.STREAM,
+                isRunTimeGroup,
                 tuning.restore().map(file -> group.clusterId()));
     }
 

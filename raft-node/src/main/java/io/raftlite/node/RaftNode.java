@@ -150,7 +150,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 .isPresent();
         this.engine = new Engine(
                 host,
-                host.engineSettings(config),
+                host.engineSettings(config, given.isPresent()),
                 budgets,
                 birth,
                 directory,

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoverTest {
 
     private static final Duration WAIT = Duration.ofMinutes(1);
+    private static final Path BACKUP = Path.of("../raft-node/src/test/resources/backups/release-1.2.raft");
 
     @TempDir
     Path directory;
@@ -365,7 +366,7 @@ class RecoverTest {
     @Test
     @Tag("long")
     void lost_founders_that_still_name_a_backup_do_not_found_the_old_cluster_again() throws Exception {
-        flags = builder -> builder.restore(Path.of("../raft-node/src/test/resources/backups/release-1.2.raft"));
+        flags = builder -> builder.restore(BACKUP);
         found("A,B,C");
         write("", "kept");
         catchUp("C", "");
@@ -381,6 +382,116 @@ class RecoverTest {
         awaitVoters("C", "", "B,C");
         assertThatThrownBy(() -> start("A")).hasMessageContaining("have recovered the cluster");
         assertValue("", "kept");
+    }
+
+    @Test
+    void a_wiped_sole_founder_does_not_serve_beside_its_recovered_cluster() throws Exception {
+        found("A");
+        Map<String, URI> alone = new TreeMap<>(addresses);
+        NodeConfig founder = NodeConfig.builder("raft", "A", alone)
+                .data(directory.resolve("A"))
+                .build();
+        addresses.put("B", URI.create("http://localhost:" + FreePorts.next()));
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        awaitVoters("B", "", "A,B");
+        stop("B");
+        recover("B");
+        stop("A");
+        wipe("B");
+        plain.put("A", RaftNode.start(founder));
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        awaitVoters("B", "", "A,B");
+        stop("A");
+        wipe("A");
+
+        plain.put("A", RaftNode.start(founder));
+
+        await().atMost(WAIT)
+                .until(() ->
+                        Files.exists(directory.resolve("A/wrong-data")) || Files.exists(directory.resolve("A/wiped")));
+    }
+
+    @Test
+    @Tag("long")
+    void wiped_founders_found_nothing_beside_a_member_of_their_restored_cluster() throws Exception {
+        flags = builder -> builder.restore(BACKUP);
+        found("A,B,C");
+        write("", "kept");
+        await().atMost(WAIT).until(() -> plain.get("C").status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
+        // C never calls the others, so only its refusals can tell them.
+        flags = builder -> builder.priority(0);
+        restart("C");
+        stop("A,B");
+        wipe("A");
+        wipe("B");
+        flags = UnaryOperator.identity();
+
+        start("A,B");
+
+        await().atMost(WAIT)
+                .until(() -> Files.exists(directory.resolve("A/wiped")) && Files.exists(directory.resolve("B/wiped")));
+        assertThat(plain.get("A").status().lastIndex()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void founders_replace_their_cluster_with_a_backup_one_by_one() throws Exception {
+        found("A,B,C");
+        write("", "old");
+        flags = builder -> builder.restore(BACKUP);
+
+        for (String id : List.of("A", "B", "C")) {
+            stop(id);
+            wipe(id);
+            start(id);
+            if (!id.equals("C")) {
+                await().atMost(WAIT).until(() -> plain.get(id).served().report().peers().stream()
+                        .anyMatch(peer -> !peer.refusalCode().isEmpty()));
+            }
+        }
+
+        write("", "new");
+        awaitVoters("A", "", "A,B,C");
+    }
+
+    @Test
+    @Tag("long")
+    void an_old_member_does_not_halt_the_sole_founder_that_has_started_from_a_backup() throws Exception {
+        found("A,B");
+        write("", "old");
+        catchUp("B", "");
+        stop("A,B");
+        NodeConfig restored = NodeConfig.builder("raft", "A", Map.of("A", addresses.get("A")))
+                .data(directory.resolve("restored"))
+                .restore(BACKUP)
+                .build();
+        plain.put("A", RaftNode.start(restored));
+        catchUp("A", "");
+
+        start("B");
+
+        await().atMost(WAIT).until(() -> plain.get("B").served().report().peers().stream()
+                .anyMatch(peer -> peer.refusalCode().equals("foreign-cluster")));
+        catchUp("A", "");
+    }
+
+    @Test
+    @Tag("long")
+    void a_cluster_with_another_name_starts_beside_a_member_of_the_old_one() throws Exception {
+        found("A,B,C");
+        write("", "old");
+        catchUp("C", "");
+        stop("A,B");
+
+        for (String id : List.of("A", "B")) {
+            NodeConfig config = NodeConfig.builder("other", id, addresses)
+                    .data(directory.resolve("new" + id))
+                    .build();
+            plain.put(id, RaftNode.start(config));
+        }
+
+        catchUp("A", "");
     }
 
     @Test

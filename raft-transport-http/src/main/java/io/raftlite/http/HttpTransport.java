@@ -275,6 +275,15 @@ public final class HttpTransport implements Transport, AutoCloseable {
         self.onCalledWiped(listener);
     }
 
+    /**
+     * Sends the name of the cluster with each request, because a recovery or a restore changes its id. An empty node then founds no
+     * cluster while a peer with this name has recorded another incarnation of it, and {@link #onCalledWiped} reports such a peer.
+     * Call it before the first {@link #send}.
+     */
+    public void clusterName(String name) {
+        self.clusterName(name);
+    }
+
     private Peer newPeer(NodeId id, Destination destination) {
         if (!group.isEmpty()) {
             links.addNode(id);

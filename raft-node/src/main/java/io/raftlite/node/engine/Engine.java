@@ -207,6 +207,10 @@ public final class Engine implements ReplicaInternals {
         this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
         founding.start(replica);
         transport.onCalledWiped(founding::calledWiped);
+        // The name of a run-time group comes back after a delete, and the catalog knows whether it was founded.
+        if (!config.isRunTimeGroup()) {
+            transport.clusterName(birth.clusterName());
+        }
         if (!host.isPlain()) {
             InliningLimits.count(background);
         }

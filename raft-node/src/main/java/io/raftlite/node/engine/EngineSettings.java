@@ -11,6 +11,7 @@ import java.util.SortedMap;
  * The settings of one group that its {@link Engine} needs. {@code NodeConfig.Builder} describes most of them.
  *
  * @param quiesces whether the group may quiesce, which needs links that report when a peer's process ends
+ * @param isRunTimeGroup whether the catalog has made the group
  * @param restoredCluster if the node was told to start from a backup, the id that its cluster would have without one
  */
 public record EngineSettings(
@@ -25,4 +26,5 @@ public record EngineSettings(
         boolean leaseReads,
         boolean hidesCommands,
         boolean quiesces,
+        boolean isRunTimeGroup,
         Optional<String> restoredCluster) {}

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a founder may found a log. Its empty directory does not prove that there is none: the disk may have been wiped, or
  * the others may have begun without it. So it founds nothing once a member has called it wiped, nor without the catalog's permit.
+ * That member may have another cluster id than the flags of this node give, because a recovery and a restore change it.
  *
  * <p>The only founder of a cluster needs no vote, so it may have begun before the first call of a member. It halts then. A majority
  * that was founded again keeps running, and refuses the old members. Thread-safe.
@@ -143,8 +144,8 @@ public final class FoundingGuard {
 
     private void warn(String caller) {
         logger.warn(
-                "{} [MEMBER] founds no cluster, because {} knows this node with another disk; remove it and add it again, or"
-                        + " recover the cluster with the members that have the data; to give that data up, stop all"
+                "{} [MEMBER] founds no cluster, because {} knows this node with another disk; remove it, and start it with --join"
+                        + " and an empty --data, or recover the cluster with the members that have the data; to give that data up, stop all"
                         + " nodes, and start them on empty directories",
                 config.name(),
                 caller);

@@ -101,19 +101,23 @@ public final class AdmissionCheck {
     }
 
     /**
-     * Reports a sender of this cluster that has recorded another incarnation of this node. That includes a sender with another log,
-     * but not one that is only behind in the same log.
+     * Reports a sender of this cluster, or of a namesake, that has recorded another incarnation of this node. That includes a sender
+     * with another log, but not one that is only behind in the same log.
      */
     private void reportIfCalledWiped(@Nullable SSLSession sender, WireHeaders headers) {
         Envelope envelope = headers.envelope();
         Handshake own = self.handshake(WireHeaders.UNBOUND);
         Handshake other = headers.handshake();
-        if (own.isCalledWipedBy(other)
-                && (other.logId() != own.logId() || other.configurationIndex() > own.configurationIndex())
-                && envelope.to().equals(self.id())
-                && envelope.cluster().equals(self.cluster())
-                && MemberCertificates.refusal(tls, sender).isEmpty()
-                && certificates.refusal(sender, headers).isEmpty()) {
+        if (!own.isCalledWipedBy(other)
+                || !envelope.to().equals(self.id())
+                || MemberCertificates.refusal(tls, sender).isPresent()
+                || certificates.refusal(sender, headers).isPresent()) {
+            return;
+        }
+        boolean isAhead = envelope.cluster().equals(self.cluster())
+                ? other.logId() != own.logId() || other.configurationIndex() > own.configurationIndex()
+                : self.isNamesake(headers) && !self.beginsAbove(headers);
+        if (isAhead) {
             headers.address().ifPresent(address -> self.calledWiped(envelope.from(), address));
         }
     }
@@ -129,10 +133,7 @@ public final class AdmissionCheck {
             return Optional.of(Refusal.misdirected(envelope.to(), self.id()));
         }
         if (!envelope.cluster().equals(self.cluster())) {
-            return Optional.of(
-                    self.isWithoutBackup(envelope.cluster())
-                            ? Refusal.noBackup(envelope.from(), self.id())
-                            : Refusal.foreignCluster(envelope.cluster(), self.cluster()));
+            return Optional.of(refusalOfOtherCluster(headers));
         }
         if (envelope.from().equals(self.id())) {
             return Optional.of(Refusal.sameId(self.id()));
@@ -147,6 +148,21 @@ public final class AdmissionCheck {
                 peer.flatMap(member -> member.refusal(headers))
                         .or(() -> refusalOfName(envelope.from(), headers.name()));
         };
+    }
+
+    private Refusal refusalOfOtherCluster(WireHeaders headers) {
+        Envelope envelope = headers.envelope();
+        long recorded = boundIncarnation(headers);
+        boolean isFounding = headers.configuration() == 0;
+        if (self.isNamesake(headers)
+                && isFounding
+                && recorded != WireHeaders.UNBOUND
+                && recorded != envelope.incarnation()) {
+            return Refusal.wipedFounder(envelope.from(), self.id());
+        }
+        return self.isWithoutBackup(envelope.cluster())
+                ? Refusal.noBackup(envelope.from(), self.id())
+                : Refusal.foreignCluster(envelope.cluster(), self.cluster());
     }
 
     /**

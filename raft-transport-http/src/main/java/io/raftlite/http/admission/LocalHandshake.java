@@ -27,6 +27,7 @@ public final class LocalHandshake {
     private volatile long firstIndex = 1;
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
     private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
+    private volatile String clusterName = "";
     private final AtomicLong version = new AtomicLong();
 
     public LocalHandshake(String cluster, NodeId id, String name, long incarnation) {
@@ -109,6 +110,30 @@ public final class LocalHandshake {
         onCalledWiped.accept(member, at);
     }
 
+    public void clusterName(String ofCluster) {
+        clusterName = ofCluster;
+    }
+
+    /** Returns whether a sender is of a cluster with the name of this one, and another id. A recovery or a restore leads to that. */
+    boolean isNamesake(WireHeaders sender) {
+        return !clusterName.isEmpty()
+                && clusterName.equals(sender.clusterName())
+                && !cluster.equals(sender.envelope().cluster());
+    }
+
+    /**
+     * Returns whether this log begins above the configuration of a sender. It then replaces the sender's log, as after a start from a
+     * backup. A log that has replaced this one has jumped above it.
+     */
+    boolean beginsAbove(WireHeaders sender) {
+        return firstIndex > sender.handshake().configurationIndex();
+    }
+
+    /** Returns whether this log has begun with nothing, and not with a backup or a first index. */
+    public boolean beginsEmpty() {
+        return firstIndex == 1;
+    }
+
     /** Makes all channels check their senders again; call it after a change of anything that admission depends on. */
     public void changed() {
         version.incrementAndGet();
@@ -150,6 +175,7 @@ public final class LocalHandshake {
                 address,
                 sent.configurationIndex(),
                 WireHeaders.FRAMES_READ,
-                sent.logId());
+                sent.logId(),
+                clusterName);
     }
 }

@@ -20,11 +20,20 @@ public record Refusal(int status, String code, String title, String detail, Stri
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
     public static final String WIPED = "wiped";
+    public static final String WIPED_FOUNDER = "wiped-founder";
     public static final String NOT_ENCRYPTED = "not-encrypted";
     private static final String OTHER_LOG = "other-log";
     private static final String NO_BACKUP = "no-backup";
     private static final Set<String> WRONG_NODE_CODES = Set.of(
-            "misdirected", "foreign-cluster", "duplicate-id", WIPED, OTHER_LOG, NO_BACKUP, "not-a-node", NOT_ENCRYPTED);
+            "misdirected",
+            "foreign-cluster",
+            "duplicate-id",
+            WIPED,
+            WIPED_FOUNDER,
+            OTHER_LOG,
+            NO_BACKUP,
+            "not-a-node",
+            NOT_ENCRYPTED);
 
     private static final Set<String> CHANNEL_CODES =
             Set.of("copied", "duplicate-name", "not-that-member", "node-stopping", "malformed", "unsupported-version");
@@ -105,6 +114,18 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 "remove the member and add it again, or replace it");
     }
 
+    /** Refuses an empty founder whose flags name the id that the cluster had before a recovery or a restore. */
+    public static Refusal wipedFounder(NodeId sender, NodeId self) {
+        return new Refusal(
+                409,
+                WIPED_FOUNDER,
+                "Founder lost its data",
+                Quote.of(self.value()) + " has the data of a cluster with this name and another id, and knows "
+                        + Quote.of(sender.value()) + " with another disk",
+                "remove the member, and start it with --join and an empty --data; without a majority, use raft-client"
+                        + " recover; for a new cluster, stop the old nodes, or give it another --cluster name");
+    }
+
     public static Refusal otherLog(NodeId sender, NodeId self) {
         return new Refusal(
                 409,
@@ -120,7 +141,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
 
     /** Returns whether the node that refuses knows other incarnations or another log, which shows that it has committed data. */
     public boolean isForOtherData() {
-        return code.equals(WIPED) || code.equals(OTHER_LOG) || code.equals(NO_BACKUP);
+        return code.equals(WIPED) || code.equals(WIPED_FOUNDER) || code.equals(OTHER_LOG) || code.equals(NO_BACKUP);
     }
 
     /** Refuses a process that runs on a copy of the data of the member at {@code other}. */

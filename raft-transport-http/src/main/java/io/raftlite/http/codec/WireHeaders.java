@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The six headers of the envelope are required. Optional are the protocol version, the sender's display name, its run id
  * (random at each start of its process), its address, the id of its log, the newest configuration in it, the frames that it
- * reads, and the incarnation that the receiver must have.
+ * reads, the name of its cluster, and the incarnation that the receiver must have.
  *
  * @param name empty if the sender gave none
  * @param run {@link #NO_RUN} if the sender gave none
@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param configuration the index of the newest configuration in the sender's log; {@link #ANY_CONFIGURATION} if not given
  * @param frames the highest kind of frame that the sender reads; 0 if not given
  * @param logId the id of the sender's log, which in a request of the protocol need not be committed; 0 if not given
+ * @param clusterName outlasts the changes of the cluster's id; empty if not given
  */
 public record WireHeaders(
         Envelope envelope,
@@ -42,8 +43,10 @@ public record WireHeaders(
         Optional<URI> address,
         long configuration,
         long frames,
-        long logId) {
+        long logId,
+        String clusterName) {
     static final String CLUSTER = "X-Raft-Cluster";
+    static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
     static final String TO = "X-Raft-To";
     static final String INCARNATION = "X-Raft-Incarnation";
@@ -94,7 +97,7 @@ public record WireHeaders(
     /** Returns the headers of a message with this envelope and name, and no optional header. */
     public static WireHeaders of(Envelope envelope, String name) {
         return new WireHeaders(
-                envelope, name, PROTOCOL_VERSION, NO_RUN, UNBOUND, Optional.empty(), ANY_CONFIGURATION, 0, 0);
+                envelope, name, PROTOCOL_VERSION, NO_RUN, UNBOUND, Optional.empty(), ANY_CONFIGURATION, 0, 0, "");
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -159,7 +162,8 @@ public record WireHeaders(
                 address(lookup),
                 number(lookup, CONFIGURATION, number(lookup, UNBOUND_CONFIGURATION, ANY_CONFIGURATION)),
                 number(lookup, FRAMES, 0),
-                number(lookup, LOG, 0));
+                number(lookup, LOG, 0),
+                text(lookup, CLUSTER_NAME));
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -257,6 +261,9 @@ public record WireHeaders(
         }
         if (logId != 0) {
             out.accept(LOG, Long.toString(logId));
+        }
+        if (!clusterName.isEmpty()) {
+            out.accept(CLUSTER_NAME, encode(clusterName));
         }
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));

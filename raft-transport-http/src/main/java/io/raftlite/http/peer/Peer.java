@@ -295,6 +295,10 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
         } else if (refusal.code().equals(Refusal.WIPED) && self.hasInitialConfiguration()) {
             // This node has never recorded an incarnation of the peer, so the refusal is about its own.
             self.calledWiped(id, address());
+        } else if (refusal.code().equals(Refusal.WIPED_FOUNDER) && self.beginsEmpty()) {
+            // Founders with a backup may be replacing that cluster node by node. They only wait, for the
+            // BootstrapGuard.
+            self.calledWiped(id, address());
         } else if (refusal.isFromWrongNode()) {
             shared.failed.accept(id);
             attemptFailed(startedNanos, false);
