@@ -381,7 +381,7 @@ public final class ClusterAdmin {
      * Plans how the survivors continue without these nodes, and changes nothing. It needs no leader, and has ten minutes. With groups,
      * it needs a client that is not that of a group.
      *
-     * @param lost the ids, names or addresses of the nodes that are lost for good
+     * @param lost the ids, names or addresses of the nodes that are lost for good; none to withdraw a plan that is stored
      * @throws Refused with the code {@code unsafe} if one of them responds with data, or another member does not respond
      */
     public Recovery planRecovery(Collection<String> lost) {

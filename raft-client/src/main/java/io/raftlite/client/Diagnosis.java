@@ -71,13 +71,7 @@ final class Diagnosis {
         if (!awaitingRestart.isEmpty()) {
             // These nodes look lost or foreign until then, and the advice for that would give up their data.
             findings.clear();
-            problem(
-                    "the recovery waits for the restart of "
-                            + awaitingRestart.stream()
-                                    .map(report -> report.ofNode().name())
-                                    .sorted()
-                                    .collect(Collectors.joining(", ")),
-                    "restart each with its usual flags, and keep its data directory");
+            findings.add(RecoveryFindings.of(awaitingRestart, reports));
             return;
         }
         if (status.nodes().stream().anyMatch(NodeStatus::reachable)) {

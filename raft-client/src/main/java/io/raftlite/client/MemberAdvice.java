@@ -62,7 +62,8 @@ record MemberAdvice(String group) {
         return Advice.of(
                 new Advice(
                         "ClusterAdmin.planRecovery(List.of(" + quoted + "))",
-                        "raft-client recover --lost " + DisplayText.shellQuoted(String.join(",", lost))),
+                        "raft-client recover"
+                                + (lost.isEmpty() ? "" : " --lost " + DisplayText.shellQuoted(String.join(",", lost)))),
                 ", which first shows what will be lost");
     }
 

@@ -64,7 +64,7 @@ record RecoveryRequests(ClientContext cluster) {
         Map<URI, CompletableFuture<JsonObject>> responses = new LinkedHashMap<>();
         nodes.forEach(node -> responses.put(node, send(node, body(lost))));
         List<Proposal> proposals = new ArrayList<>();
-        List<Refused> unaware = new ArrayList<>();
+        List<RaftClientException> unaware = new ArrayList<>();
         responses.forEach((node, response) -> {
             try {
                 proposals.add(new Proposal(node, await(response)));
@@ -73,6 +73,12 @@ record RecoveryRequests(ClientContext cluster) {
                     throw refusal;
                 }
                 unaware.add(refusal);
+            } catch (RaftClientException.InvalidCommand noPlan) {
+                // A node of release 1.3 withdraws no plan, nor does one that knows no survivor with a plan.
+                if (!lost.isEmpty()) {
+                    throw noPlan;
+                }
+                unaware.add(noPlan);
             }
         });
         return proposals.stream()

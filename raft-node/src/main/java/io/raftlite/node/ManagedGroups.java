@@ -503,7 +503,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
     }
 
     /**
-     * Returns whether this node keeps a leftover for the operator: one that {@link ReconcilePlanner#isAheadOfRecovery}, or one whose
+     * Returns whether this node keeps a leftover for the operator: one that {@link ReconcilePlanner#isLeftOutByRecovery}, or one whose
      * own recovery the other survivors have not confirmed.
      */
     boolean isKept(Catalog.State state, String name) {
@@ -515,7 +515,7 @@ final class ManagedGroups implements LocalGroups, CatalogGroup {
                         .filter(leftover ->
                                 leftover.node().equals(status().self().value()))
                         .anyMatch(leftover -> isUnconfirmed
-                                || ReconcilePlanner.isAheadOfRecovery(state, leftover, local(name, copy)));
+                                || ReconcilePlanner.isLeftOutByRecovery(state, leftover, local(name, copy)));
     }
 
     @Override

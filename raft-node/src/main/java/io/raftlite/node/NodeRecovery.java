@@ -14,6 +14,7 @@ import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.recovery.GroupDecision;
 import io.raftlite.node.recovery.GroupOrder;
+import io.raftlite.node.recovery.LostNodeProbe;
 import io.raftlite.node.recovery.RecoveryCoordinator;
 import io.raftlite.node.recovery.RecoveryPlanner;
 import io.raftlite.node.recovery.StagedPlan;
@@ -55,7 +56,8 @@ import org.slf4j.LoggerFactory;
  * and then has its leaders replace the lost members. Thread-safe.
  *
  * <p>From the moment that it stores a plan, the node is cut off from the clusters that the plan retires. So a lost node that comes
- * back before the restart can neither add to a surviving log nor change its members, and the plan stays true.
+ * back before the restart can neither add to a surviving log nor change its members. But lost nodes may have a majority by themselves,
+ * so the plan is held back while one of them is there with its data.
  */
 final class NodeRecovery implements RecoveryCoordinator.Survivor {
 
@@ -70,6 +72,7 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
     private final PeerApiClient peers;
     private final Executor background;
     private final RecoveryCoordinator coordinator;
+    private final LostNodeProbe lostNodes;
     private final Map<String, RecoverableGroup> groups = new ConcurrentSkipListMap<>();
 
     /** The groups whose transport a plan has closed. A later plan may keep their cluster, but only a start connects them again. */
@@ -91,6 +94,7 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         this.peers = peers;
         this.background = background;
         this.coordinator = new RecoveryCoordinator(this, peers, background);
+        this.lostNodes = new LostNodeProbe(peers, background);
     }
 
     static StagedPlan readPlan(NodeConfig config) throws NodeException {
@@ -118,6 +122,17 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         Optional<GroupOrder> order = staged.order(Addresses.groupAt(group.advertise()));
         Optional<Configuration> forced = order.flatMap(own -> own.forcedOn(birth, data.incarnation()));
         if (forced.isPresent()) {
+            Configuration own = NodeBootstrap.latest(data.log().recovered());
+            Set<String> returned = lostNodes.returned(order.get(), own, leftOut(own, forced.get()), staged.lost());
+            if (!returned.isEmpty()) {
+                logger.warn(
+                        "{} [MEMBER] holds the recovery back, because {} responds with the old data; to keep that, repeat"
+                                + " raft-client recover with only the nodes in --lost that are still lost, if any; to"
+                                + " give it up, stop those nodes; then restart this one",
+                        group.name(),
+                        returned);
+                return Optional.empty();
+            }
             logger.info(
                     "{} [MEMBER] applies the recovery cluster={} {}",
                     group.name(),
@@ -145,6 +160,19 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         }
         logger.info("{} [MEMBER] has no data, and joins the recovered cluster {}", group.name(), joined.get());
         return Optional.of(DirectoryRecovery.join(data, joined.get()));
+    }
+
+    /** Returns the members of a copy, and the nodes in the settings, that a forced configuration lacks. */
+    private List<SurvivorReport.Node> leftOut(Configuration own, Configuration forced) {
+        List<String> continuing = forced.voters().stream().map(Copy::nodeOf).toList();
+        Stream<SurvivorReport.Node> members = own.members().stream().map(member -> {
+            String id = Copy.nodeOf(member.id());
+            return new SurvivorReport.Node(id, id, Addresses.port(member.address()));
+        });
+        return Stream.concat(members, configured())
+                .filter(node -> !continuing.contains(node.id()))
+                .distinct()
+                .toList();
     }
 
     /** Returns whether a log has nothing but what {@code --restore} or {@code --first-index} writes at a founder's first start. */
@@ -210,6 +238,11 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
                         isIsolated,
                         staged.lost()))
                 .orElse(isIsolated);
+    }
+
+    /** Returns the ids of the nodes that the stored plan gives up. */
+    List<String> lost() {
+        return List.copyOf(plan.lost());
     }
 
     synchronized void add(RecoverableGroup group) {
@@ -343,13 +376,7 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
         }
         for (GroupOrder order : next.orders()) {
             RecoverableGroup group = groups.get(order.group());
-            boolean isOvertaken = group != null
-                    && order.forced()
-                            .filter(members -> members.contains(group.birth().self()))
-                            .isPresent()
-                    && !order.retired().contains(group.birth().cluster())
-                    && !order.cluster().equals(group.birth().cluster());
-            if (isOvertaken) {
+            if (group != null && isOvertaken(group, order)) {
                 throw new ProblemException(
                         Problem.CONFLICT, config.name() + " has applied another plan since its report");
             }
@@ -382,6 +409,24 @@ final class NodeRecovery implements RecoveryCoordinator.Survivor {
                 isolateIfRetired(group, order);
             }
         }
+    }
+
+    /** Returns whether an order was made for what a copy was before it applied the stored plan, or before it then had a leader. */
+    private boolean isOvertaken(RecoverableGroup group, GroupOrder next) {
+        String cluster = group.birth().cluster();
+        if (next.cluster().equals(cluster)) {
+            return false;
+        }
+        boolean isRetired = next.retired().contains(cluster);
+        boolean isForced = next.forced()
+                .filter(members -> members.contains(group.birth().self()))
+                .isPresent();
+        boolean goesBack = plan.order(next.group())
+                .filter(applied ->
+                        applied.cluster().equals(cluster) && applied.retired().contains(next.cluster()))
+                .isPresent();
+        boolean hasLed = group.status().configurationIndex() > 0;
+        return (isForced && !isRetired) || (goesBack && (!isRetired || hasLed));
     }
 
     boolean hasOrders() {

@@ -66,6 +66,7 @@ record NodeReporter(
         Status raft = node.status();
         MembershipView members = new MembershipView(node);
         RestorableMachine restorable = machine.restorable();
+        boolean awaitsRestart = host.recovery().awaitsRestart(config);
         return new StatusResponse(
                 raft.self().value(),
                 name(),
@@ -106,7 +107,8 @@ record NodeReporter(
                 awaitsSpace.getAsBoolean(),
                 raft.parked(),
                 drain().isDrained(),
-                host.recovery().awaitsRestart(config),
+                awaitsRestart,
+                /* givesUp= */ awaitsRestart ? Optional.of(host.recovery().lost()) : Optional.empty(),
                 foundsAlone,
                 /* forwards= */ true,
                 /* standby= */ config.tuning().isStandby()

@@ -224,6 +224,100 @@ class RecoverTest {
     }
 
     @Test
+    void a_survivor_holds_its_plan_back_when_the_lost_nodes_are_there_and_the_plan_can_be_withdrawn() throws Exception {
+        found("A,B,C");
+        write("", "old");
+        catchUp("C", "");
+        stop("A,B");
+        recover("A", "B");
+        start("A,B");
+        write("", "later");
+
+        restart("C");
+
+        assertThat(plain.get("C").status().configuration().recoveries()).isZero();
+        assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.what().contains("gives up A, B, which is back")
+                        && finding.adviceForShell().contains("raft-client recover,"))
+                .noneMatch(finding -> finding.adviceForShell().contains("restart each"));
+        assertThat(recover().restart()).containsExactly("C");
+        restart("C");
+        catchUp("C", "");
+        assertValue("", "later");
+    }
+
+    @Test
+    @Tag("long")
+    void the_second_log_of_a_wiped_founder_holds_no_plan_back() throws Exception {
+        found("A");
+        NodeConfig founder = plain.get("A").config();
+        write("", "kept");
+        addresses.put("B", URI.create("http://localhost:" + FreePorts.next()));
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        awaitVoters("B", "", "A,B");
+        stop("A");
+        wipe("A");
+        recover("A");
+        plain.put("A", RaftNode.start(founder));
+        catchUp("A", "");
+        assertThat(admin().examine().findings())
+                .noneMatch(finding -> finding.what().contains("is back"));
+
+        stop("B");
+        plain.put("B", RaftNode.start(joining("B", "A")));
+
+        catchUp("B", "");
+    }
+
+    @Test
+    @Tag("long")
+    void a_second_plan_replaces_the_order_of_a_group_that_has_its_majority_again() throws Exception {
+        hasGroups = true;
+        found("A,B,C,D");
+        create("orders", "A,B,D");
+        stop("A,B,C");
+        recover("A", "B", "C");
+        start("A,B");
+        member("A", "orders").ready().get(1, MINUTES);
+        write("orders", "later");
+
+        recover("C");
+        // Now nobody could tell D that the first plan is outdated.
+        stop("A,B");
+        restart("D");
+        start("A,B");
+
+        assertThat(member("D", "orders").status().configuration().recoveries()).isZero();
+        catchUp("D", "orders");
+        assertValue("orders", "later");
+    }
+
+    @Test
+    @Tag("long")
+    void no_plan_chooses_between_a_recovered_cluster_and_the_old_majority() throws Exception {
+        found("A,B,C,D,E");
+        write("", "old");
+        for (String id : addresses.keySet()) {
+            catchUp(id, "");
+        }
+        stop("A,B,C,D");
+        recover("A", "B", "C", "D");
+        restart("E");
+        catchUp("E", "");
+        start("A,B,C");
+
+        Recovery second = recover("D");
+
+        assertThat(second.staged()).isFalse();
+        assertThat(second.groups()).singleElement().satisfies(group -> {
+            assertThat(group.outcome()).isEqualTo(Recovery.Outcome.BLOCKED);
+            assertThat(group.note()).contains("[A, B, C] continue the old cluster");
+        });
+        stop("B,C");
+        assertThat(recover("B", "C", "D").groups().get(0).note()).contains("has left out [A]");
+    }
+
+    @Test
     @Tag("long")
     void a_survivor_starts_although_its_contact_is_back_in_the_old_cluster() throws Exception {
         found("A,B,C");

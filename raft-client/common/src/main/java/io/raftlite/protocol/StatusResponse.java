@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param store empty unless the state machine is the key-value store
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
  * @param commandLevel the version of the commands that the state machine knows
+ * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
  * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
  */
 public record StatusResponse(
@@ -58,6 +59,7 @@ public record StatusResponse(
         boolean parked,
         boolean drained,
         boolean awaitsRestart,
+        @Omitted Optional<List<String>> givesUp,
         boolean foundsAlone,
         boolean forwards,
         @Omitted boolean standby,

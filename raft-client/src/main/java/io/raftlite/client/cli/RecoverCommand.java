@@ -1,5 +1,6 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Recovery;
 import io.raftlite.client.Recovery.Outcome;
 import io.raftlite.client.text.DisplayText;
@@ -21,17 +22,15 @@ final class RecoverCommand extends Subcommand {
 
     @Option(
             names = "--lost",
-            required = true,
             split = ",",
             paramLabel = "ID",
-            description = "the nodes that never return with their data")
+            description = "the nodes that never return with their data; none withdraws a stored plan")
     private List<String> lost = new ArrayList<>();
 
     @Override
     public Integer call() {
         CommandContext context = root().openWithoutGroup();
-        Recovery plan =
-                context.admin().planRecovery(lost.stream().map(String::strip).toList());
+        Recovery plan = plan(context);
         if (root().skipsConfirmation()) {
             plan = context.admin().recover(plan);
         }
@@ -39,9 +38,22 @@ final class RecoverCommand extends Subcommand {
         return plan.isComplete() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }
 
+    private Recovery plan(CommandContext context) {
+        try {
+            return context.admin().planRecovery(lost.stream().map(String::strip).toList());
+        } catch (RaftClientException.InvalidCommand noPlan) {
+            if (lost.isEmpty()) {
+                throw new UsageException(
+                        "no node has stored a plan to withdraw", "name the lost nodes: raft-client recover --lost A,B");
+            }
+            throw noPlan;
+        }
+    }
+
     private List<String> lines(Recovery plan) {
         List<String> lines = new ArrayList<>();
-        lines.add("lost: " + list(plan.lost()) + "; survivors: " + list(plan.survivors()));
+        lines.add("lost: " + (plan.lost().isEmpty() ? "none" : list(plan.lost())) + "; survivors: "
+                + list(plan.survivors()));
         if (plan.survivors().isEmpty()) {
             lines.add("The nodes that respond know no survivor. If one runs, repeat this with its address: -e URL");
         }
@@ -61,7 +73,7 @@ final class RecoverCommand extends Subcommand {
                     + (plan.restart().isEmpty()
                             ? "None needs a restart."
                             : "Now restart " + list(plan.restart()) + " with the usual flags.")
-                    + " Never start " + list(plan.lost()) + " again with the old data.");
+                    + (plan.lost().isEmpty() ? "" : " Never start " + list(plan.lost()) + " again with the old data."));
         }
         plan.groups().stream()
                 .filter(group -> group.outcome() == Outcome.LOST)
@@ -77,7 +89,7 @@ final class RecoverCommand extends Subcommand {
                 + part("; adds ", group.added());
         String outcome =
                 switch (group.outcome()) {
-                    case KEPT -> "keeps its majority, and loses nothing" + members;
+                    case KEPT -> "keeps its majority" + (group.note().isEmpty() ? ", and loses nothing" : "") + members;
                     case RECOVERED ->
                         "continues from the copy at " + group.source() + ", up to index " + group.lastIndex()
                                 + " of term " + group.lastTerm() + ", and loses any later entry" + members;

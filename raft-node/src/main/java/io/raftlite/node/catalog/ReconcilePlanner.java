@@ -223,7 +223,7 @@ public final class ReconcilePlanner {
                             ? new Submit(new CatalogCommand.Shrunk(leftover, quorum))
                             : new Drop(leftover, Optional.empty()));
         }
-        if (isAheadOfRecovery(state, leftover, local)
+        if (isLeftOutByRecovery(state, leftover, local)
                 || state.group(leftover.group())
                         .filter(group -> awaitsReport(group, local, nodes))
                         .isPresent()) {
@@ -262,10 +262,10 @@ public final class ReconcilePlanner {
     }
 
     /**
-     * Returns whether a leftover may have writes that the recovery of its group lacks. The recovered member may have missed a move,
-     * and so have left out a majority that is alive. Only an operator deletes such a copy.
+     * Returns whether a leftover may have writes that the recovery of its group lacks. The recovery may have left out a
+     * majority that is alive. Indexes cannot show that, because a recovered log jumps. Only an operator deletes such a copy.
      */
-    public static boolean isAheadOfRecovery(Catalog.State state, Leftover leftover, Local local) {
+    public static boolean isLeftOutByRecovery(Catalog.State state, Leftover leftover, Local local) {
         return state.group(leftover.group())
                 .filter(group -> group.id().equals(local.file().id()))
                 .map(GroupEntry::members)
@@ -273,8 +273,8 @@ public final class ReconcilePlanner {
                         && !members.cluster().equals(local.cluster())
                         && !members.has(leftover.node()))
                 .filter(members -> local.status()
-                        .map(status -> status.configuration().recoveries() <= members.recoveries()
-                                && status.lastIndex() > leftover.configurationIndex())
+                        .map(status ->
+                                status.configuration().recoveries() <= members.recoveries() && status.lastIndex() > 0)
                         .orElse(true))
                 .isPresent();
     }

@@ -72,10 +72,19 @@ public final class PeerApiClient implements AutoCloseable {
 
         /** Returns the detail of a problem document, or the whole text of any other response. */
         public String detail() {
+            return field("detail").orElse(body.strip());
+        }
+
+        /** Returns whether this is the problem document of a node, and not the response of a proxy or another server. */
+        public boolean isOfNode() {
+            return field("code").isPresent();
+        }
+
+        private Optional<String> field(String name) {
             try {
-                return JsonTree.object(body).get("detail").getAsString();
+                return Optional.of(JsonTree.object(body).get(name).getAsString());
             } catch (RuntimeException noProblemDocument) {
-                return body.strip();
+                return Optional.empty();
             }
         }
     }

@@ -81,6 +81,15 @@ final class GroupPlanner {
             return blocked("the copies at " + nodes(current)
                     + " have different logs; stop the nodes whose data you give up, and" + " name them as lost too");
         }
+        List<Copy> rivals = copies.stream()
+                .filter(copy -> !copy.isEmpty() && !isIn(copy, current) && canBeElected(copy))
+                .toList();
+        if (!rivals.isEmpty()) {
+            return blocked("the copies at " + nodes(current) + " have applied an earlier recovery, and "
+                    + nodes(all.stream().filter(copy -> isIn(copy, rivals)).toList())
+                    + " continue the old cluster; each side may have writes that the other lacks; stop the nodes whose"
+                    + " data you give up, and name them as lost");
+        }
         Optional<Copy> electable = current.stream().filter(this::canBeElected).max(COMPLETENESS);
         if (electable.isPresent()) {
             return kept(electable.get());
@@ -167,7 +176,14 @@ final class GroupPlanner {
                         || !members.ids().contains(copy.node()))
                 .toList());
         GroupOrder order = order(source.cluster(), pendingClusters(), Optional.empty(), removed);
-        return new GroupDecision(Outcome.KEPT, order, Optional.of(source), members, Nodes.of(former), outdated, "");
+        SortedSet<String> leftOut = nodes(copies.stream()
+                .filter(copy ->
+                        !copy.isEmpty() && !copy.isPending() && !copy.cluster().equals(source.cluster()))
+                .toList());
+        String note = leftOut.isEmpty()
+                ? ""
+                : "an earlier recovery has left out " + leftOut + ", and lacks any write that only they have";
+        return new GroupDecision(Outcome.KEPT, order, Optional.of(source), members, Nodes.of(former), outdated, note);
     }
 
     private boolean isLost(Member member) {

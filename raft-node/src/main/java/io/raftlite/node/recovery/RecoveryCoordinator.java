@@ -125,9 +125,6 @@ public final class RecoveryCoordinator {
                 Map.of("lost", JsonBody.Kind.TEXTS, "confirm", JsonBody.Kind.FLAG, "plan", JsonBody.Kind.TEXT),
                 new JsonBody.Lists(Configuration.MAX_MEMBERS, "too many nodes are named", Map.of()));
         List<String> lost = body.texts("lost");
-        if (lost.isEmpty()) {
-            throw new IllegalArgumentException("name the lost nodes; " + FORM);
-        }
         Plan plan = plan(lost);
         // This node may only not know the survivors, so the caller asks another one.
         boolean hasSurvivor = !ids(plan.survey.reports().stream()).allMatch(id -> plan.lost.contains(id));
@@ -145,6 +142,10 @@ public final class RecoveryCoordinator {
 
     private Plan plan(List<String> named) {
         Survey survey = Survey.of(self.report(), peers, background);
+        if (named.isEmpty() && survey.stagedGroups().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "name the lost nodes: no node has stored a plan that could be withdrawn");
+        }
         SortedSet<String> lost = survey.requireLost(named);
         List<GroupDecision> decisions = RecoveryPlanner.plan(survey.reports(), lost, Set.of());
         // An outdated copy may name nodes that have left long ago, so only the members that count must respond.
@@ -157,9 +158,13 @@ public final class RecoveryCoordinator {
 
     /** Returns whether there was anything to stage. */
     private boolean stage(Plan plan) throws IOException {
+        // An empty order replaces the one that a survivor has stored. A survivor keeps its order for an undecided
+        // group.
+        Set<String> staged = plan.survey.stagedGroups();
         List<GroupOrder> orders = plan.decisions.stream()
+                .filter(decision -> decision.outcome() != Outcome.BLOCKED)
                 .map(GroupDecision::order)
-                .filter(order -> !order.isEmpty())
+                .filter(order -> !order.isEmpty() || staged.contains(order.group()))
                 .toList();
         if (orders.isEmpty()) {
             return false;

@@ -145,6 +145,7 @@ public final class RecoveryPlanner {
                 // Without a recorded incarnation, the lost member could not be told from the new one.
                 .filter(node -> decision.order().removed().stream()
                         .noneMatch(old -> old.id().value().equals(node.id()) && old.incarnation() == 0))
+                .filter(node -> !isLeftOut(node.id(), decision))
                 .filter(node -> hasKind(node.id(), entry.get().kind()))
                 .sorted(Comparator.comparing((SurvivorReport.Node node) ->
                                 decision.outdated().contains(node.id()))
@@ -153,6 +154,14 @@ public final class RecoveryPlanner {
                 .forEach(node -> spares.add(Member.of(NodeId.of(node.id()), node.port(), Member.Kind.JOINING)));
         spares.forEach(spare -> load.merge(spare.id().value(), 1, Integer::sum));
         return spares.isEmpty() ? decision : decision.with(decision.order().withSpares(voters, spares));
+    }
+
+    /** Returns whether a node has a copy that only an operator deletes. Until then, it cannot be added. */
+    private boolean isLeftOut(String node, GroupDecision decision) {
+        return copiesOf(decision.group()).stream()
+                .anyMatch(copy -> copy.node().equals(node)
+                        && !copy.isEmpty()
+                        && !copy.cluster().equals(decision.order().cluster()));
     }
 
     /** After a part of an earlier plan was executed, only that plan, or the catalog, still knows the number. */

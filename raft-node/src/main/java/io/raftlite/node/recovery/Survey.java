@@ -31,11 +31,10 @@ import org.slf4j.LoggerFactory;
 public final class Survey {
 
     private static final Logger logger = LoggerFactory.getLogger(Survey.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The response at one address: a report, an error of a running node, or neither. */
-    private record Response(
-            Node asked, Optional<SurvivorReport> report, Optional<PeerApiClient.RefusedException> refusal) {}
+    record Response(Node asked, Optional<SurvivorReport> report, Optional<PeerApiClient.RefusedException> refusal) {}
 
     private final SortedMap<String, SurvivorReport> reports = new TreeMap<>();
     private final Map<String, PeerApiClient.RefusedException> refusals = new TreeMap<>();
@@ -73,7 +72,7 @@ public final class Survey {
         return clusters;
     }
 
-    private static List<Response> ask(List<Node> nodes, Duration timeout, PeerApiClient peers, Executor background) {
+    static List<Response> ask(List<Node> nodes, Duration timeout, PeerApiClient peers, Executor background) {
         List<CompletableFuture<Response>> responses = nodes.stream()
                 .map(node -> CompletableFuture.supplyAsync(() -> ask(node, timeout, peers), background))
                 .toList();
@@ -91,7 +90,7 @@ public final class Survey {
                     node, Optional.of(report).filter(other -> other.self().id().equals(node.id())), Optional.empty());
         } catch (PeerApiClient.RefusedException refused) {
             // A proxy responds for a node that is down.
-            boolean isOfProxy = refused.status() >= 502 && refused.status() <= 504;
+            boolean isOfProxy = refused.status() >= 502 && refused.status() <= 504 && !refused.isOfNode();
             return new Response(node, Optional.empty(), isOfProxy ? Optional.empty() : Optional.of(refused));
         } catch (IOException failure) {
             logger.debug("[MEMBER] {} sends no report for a recovery", node.port(), failure);
@@ -115,6 +114,13 @@ public final class Survey {
 
     public List<SurvivorReport> reports() {
         return List.copyOf(reports.values());
+    }
+
+    /** Returns the groups for which some node has stored an order. */
+    Set<String> stagedGroups() {
+        Set<String> groups = new TreeSet<>();
+        reports.values().forEach(report -> report.staged().forEach(order -> groups.add(order.group())));
+        return groups;
     }
 
     public boolean hasReport(String node) {

@@ -164,9 +164,11 @@ class GroupsOfflineTest {
         stop();
         assertThat(run("recover", "--members", "C", "--data", data("C/groups/orders"), "--yes"))
                 .isZero();
-        for (String id : addresses.keySet()) {
-            start(id);
-        }
+        // C reports its members only after the jump, when its indexes are far above those of the others.
+        start("C");
+        add("C", "orders", 0);
+        start("A");
+        start("B");
 
         await().atMost(WAIT).until(() -> ask("GET", "/groups").contains("\"orphan\":true"));
         // Once the node has started this group, it has applied the catalog past the leftover group.
@@ -198,11 +200,11 @@ class GroupsOfflineTest {
         start("D");
         start("E");
 
-        await().atMost(WAIT).until(outdated::isStopping);
         group("D", "moved").ready().get(1, MINUTES);
         group("C", "stayed").ready().get(1, MINUTES);
         assertThat(add("D", "moved", 0)).isEqualTo(13);
         assertThat(add("C", "stayed", 0)).isEqualTo(3);
+        assertThat(outdated.status().leader()).isEqualTo(NodeId.NONE);
     }
 
     private String ask(String method, String path) throws Exception {
