@@ -39,6 +39,7 @@ final class Applier {
     private final Optional<DurableState> database;
     private final LongSupplier restoreIndex;
     private final SessionMemory memory;
+    private volatile LongSupplier backupIndex = () -> 0;
     private Sessions sessions;
     private long appliedIndex;
     private long timeMillis;
@@ -55,6 +56,11 @@ final class Applier {
         this.restoreIndex = restoreIndex;
         this.database = database;
         this.machine = machine;
+    }
+
+    /** See {@link Replica#useBackupIndex}. */
+    void useBackupIndex(LongSupplier ofLastRestore) {
+        backupIndex = ofLastRestore;
     }
 
     /**
@@ -210,7 +216,8 @@ final class Applier {
             ByteBuffer result = Objects.requireNonNull(
                     machine.apply(entry.index(), entry.timeMillis(), command.slice()), "apply returned null");
             if (restoreIndex.getAsLong() == entry.index()) {
-                sessions.restored(new LastRestore(entry.index(), entry.timeMillis()));
+                sessions.restored(
+                        sessions.lastRestore().next(entry.index(), entry.timeMillis(), backupIndex.getAsLong()));
             }
             return result;
         } catch (RuntimeException | Error cause) {

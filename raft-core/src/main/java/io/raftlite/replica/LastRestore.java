@@ -12,15 +12,35 @@ import java.nio.ByteBuffer;
  *
  * <p>It is not applied again: the backup may have its effect, and members of earlier releases would not apply it. So this changes
  * only responses, never the state.
+ *
+ * <p>A backup of the same log has the effects of the commands after {@code keptAfter}, up to {@code keptUpTo}. These keep their results.
+ * A snapshot has no room for that range, so a server that starts from one refuses them too.
  */
-record LastRestore(long index, long timeMillis) {
+record LastRestore(long index, long timeMillis, long keptAfter, long keptUpTo) {
     static final LastRestore NONE = new LastRestore(0, 0);
 
     private static final int BYTES = 2 * Long.BYTES;
 
-    /** Throws {@link Rejected} if a command was applied before this restore. */
+    LastRestore(long index, long timeMillis) {
+        this(index, timeMillis, 0, 0);
+    }
+
+    /**
+     * Returns the restore that follows this one. Its backup lacks what an earlier restore had undone by then.
+     *
+     * @param backupIndex the last index in the backup; 0 if that is of another log, or unknown
+     */
+    LastRestore next(long at, long atMillis, long backupIndex) {
+        if (backupIndex >= index) {
+            return new LastRestore(at, atMillis, index, backupIndex);
+        }
+        return new LastRestore(at, atMillis, keptAfter, backupIndex <= keptUpTo ? backupIndex : 0);
+    }
+
+    /** Throws {@link Rejected} if this restore may have undone a command. */
     void requireAfter(EntryId command) {
-        if (command.index() < index) {
+        boolean isKept = command.index() > keptAfter && command.index() <= keptUpTo;
+        if (command.index() < index && !isKept) {
             throw refusal();
         }
     }

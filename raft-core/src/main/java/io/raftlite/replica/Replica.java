@@ -81,6 +81,7 @@ public final class Replica {
     private final SnapshotTaker snapshots;
     private final Workers workers;
     private final CommitLogger commits;
+    private final Applier applier;
     private final ApplyQueue queue;
     private final ReadyDispatcher dispatcher;
 
@@ -139,7 +140,7 @@ public final class Replica {
         }
         LogLimit lines = options.lines();
         this.memory = options.memory();
-        Applier applier = new Applier(machine, options.database(), options.restoreIndex(), memory);
+        this.applier = new Applier(machine, options.database(), options.restoreIndex(), memory);
         this.config = config;
         this.raft = new Raft(config, recovered, transport, clock, lines::takeLine);
         this.clock = clock;
@@ -231,6 +232,16 @@ public final class Replica {
      */
     public void maxRecentKeys(int keys) {
         calls.run(() -> this.keys.limit(keys));
+    }
+
+    /**
+     * Lets a repeated command keep its first result after a restore, if the backup has its effect. Call it before the first command.
+     *
+     * @param backupIndex returns the last index in the backup of the restore that {@link Options#restoreIndex} has just named; 0 if
+     *     that backup is of another log, or if its index is unknown. Called on the applier's thread
+     */
+    public void useBackupIndex(LongSupplier backupIndex) {
+        applier.useBackupIndex(backupIndex);
     }
 
     /** See {@link Raft#limitPriority}. */

@@ -101,6 +101,35 @@ class ApplierTest {
                 .satisfies(ApplierTest::isRestored);
     }
 
+    @Test
+    void a_command_that_the_backup_has_keeps_its_result_unless_an_earlier_restore_had_undone_it() {
+        Origin saved = new Origin.Keyed("saved");
+        Origin undone = new Origin.Keyed("undone");
+        Origin later = new Origin.Keyed("later");
+        long first = result(saved, "a").index();
+        result(undone, "b");
+
+        restoreBackupOf(first);
+        assertThat(result(saved, "a").replayed()).isTrue();
+        assertThat(apply(undone, "b").refusal().orElseThrow()).satisfies(ApplierTest::isRestored);
+
+        restoreBackupOf(first);
+        assertThat(result(saved, "a").replayed()).isTrue();
+
+        restoreBackupOf(result(later, "c").index());
+        assertThat(result(later, "c").replayed()).isTrue();
+        assertThat(apply(undone, "b").refusal().orElseThrow()).satisfies(ApplierTest::isRestored);
+
+        restoreBackupOf(first);
+        assertThat(apply(later, "c").refusal().orElseThrow()).satisfies(ApplierTest::isRestored);
+    }
+
+    private void restoreBackupOf(long index) {
+        applier.useBackupIndex(() -> index);
+        restoreIndex = lastIndex + 1;
+        result(new Origin.Keyed("restore" + restoreIndex), "restore");
+    }
+
     private void restore() {
         restoreIndex = lastIndex + 1;
         result(new Origin.Keyed("restore"), "restore");

@@ -108,4 +108,18 @@ class ContinueAfterRestoreTest {
         assertThat(follower.submit(Sum.number(1)).get(1, MINUTES).result().getLong(0))
                 .isEqualTo(3);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_command_that_the_backup_of_the_same_log_has_gets_its_first_result(boolean hasDatabase) throws Exception {
+        Origin key = new Origin.Keyed("payment");
+        RaftNode follower = start(hasDatabase);
+        Applied first = follower.submit(Sum.number(50), key).get(1, MINUTES);
+        follower.backup(directory.resolve("own"));
+        follower.restore(directory.resolve("own"));
+
+        Applied again = follower.submit(Sum.number(50), key).get(1, MINUTES);
+
+        assertThat(again).isEqualTo(new Applied(first.result(), first.index(), first.term(), true));
+    }
 }

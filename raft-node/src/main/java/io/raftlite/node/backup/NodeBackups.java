@@ -235,8 +235,17 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         BackupHeader header = BackupFormat.header(file);
         continueAbove(header, header.resumeTimeMillis(Instant.now()), others);
         try (InputStream content = BackupFormat.content(file)) {
-            return new RestoreSender(this, this::awaitCompletion).restore(content, exactBytes, List.of());
+            return new RestoreSender(this, this::awaitCompletion)
+                    .restore(content, exactBytes, ownIndex(header), List.of());
         }
+    }
+
+    /** Returns the last index in a backup of this log; else 0. A recovery changes the cluster id, and may have dropped its entries. */
+    private long ownIndex(BackupHeader backup) {
+        boolean isOwn = backup.logId() != 0
+                && backup.logId() == node.status().logId()
+                && backup.fields().cluster().equals(birth.cluster());
+        return isOwn ? backup.index() : 0;
     }
 
     /** Returns the status of each other member, which is empty if the member does not respond. Blocks. */
@@ -322,7 +331,8 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             new RestoreCapacity(node, restorable, space).require(others, maxBytes, 0);
         }
         continueAbove(backup, 0, others);
-        return new RestoreSender(this, this::awaitCompletion).restore(content, maxBytes, List.of(first));
+        return new RestoreSender(this, this::awaitCompletion)
+                .restore(content, maxBytes, ownIndex(backup), List.of(first));
     }
 
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */

@@ -32,6 +32,10 @@ final class PendingRestore {
     private final RestoreSpool spool;
 
     private int chunks;
+
+    /** As its sender has announced it; 0 if it has not. It is no part of a snapshot. */
+    private long backupIndex;
+
     private volatile long bytes;
     private volatile long lastIndex;
 
@@ -52,6 +56,10 @@ final class PendingRestore {
 
     long lastIndex() {
         return lastIndex;
+    }
+
+    long backupIndex() {
+        return backupIndex;
     }
 
     long bytes() {
@@ -90,10 +98,13 @@ final class PendingRestore {
         };
     }
 
-    /** Adds a chunk, unless it belongs to another restore or does not follow the previous one. */
+    /** Adds a chunk, unless it belongs to another restore, does not follow the previous one, or only announces the backup's index. */
     boolean tryAppend(long index, ByteBuffer command) {
         long restore = command.getLong();
         long position = command.getLong();
+        if (restore == -id) {
+            backupIndex = position;
+        }
         if (restore != id || position != bytes || command.remaining() > maxBytes - position) {
             return false;
         }

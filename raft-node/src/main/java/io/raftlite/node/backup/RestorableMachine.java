@@ -38,9 +38,10 @@ public final class RestorableMachine implements StateMachine {
      * The result of the last command of a restore.
      *
      * @param restore the index of its first command
+     * @param backupIndex the last index in its backup, if that is of this log; else 0
      * @param refusal why the machine could not read the backup; empty if it has replaced the state
      */
-    record Completion(long restore, long index, Optional<IOException> refusal) {}
+    record Completion(long restore, long index, long backupIndex, Optional<IOException> refusal) {}
 
     private final String node;
     private final StateMachine machine;
@@ -115,6 +116,12 @@ public final class RestorableMachine implements StateMachine {
         }
         Completion last = completion;
         return last != null && last.refusal.isEmpty() ? last.index : 0;
+    }
+
+    /** Returns the last index in the backup that the last command has restored; 0 if it is unknown. Called on the applier's thread. */
+    public long backupIndex() {
+        Completion last = completion;
+        return last != null && last.index == appliedIndex ? last.backupIndex : 0;
     }
 
     /** Returns the flag that is set when a restore ends: the log and the latest snapshot still hold its chunks. */
@@ -313,14 +320,14 @@ public final class RestorableMachine implements StateMachine {
             }
             restore.spool().rethrowFailure();
             logger.info("{} [STATE] a backup has replaced the state index={}", node, index);
-            completion = new Completion(restore.id(), index, Optional.empty());
+            completion = new Completion(restore.id(), index, restore.backupIndex(), Optional.empty());
             return Outcome.ACCEPTED;
         } catch (IOException unreadable) {
             restore.spool().rethrowFailure();
             requireNoFullDisk(unreadable);
             requireUntried(restore, unreadable);
             logger.warn("{} [STATE] cannot read a backup, the state is unchanged index={}", node, index, unreadable);
-            completion = new Completion(restore.id(), index, Optional.of(unreadable));
+            completion = new Completion(restore.id(), index, 0, Optional.of(unreadable));
             return Outcome.UNREADABLE;
         } catch (RuntimeException | Error failure) {
             restore.spool().rethrowFailure();

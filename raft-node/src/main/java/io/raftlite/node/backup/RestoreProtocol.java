@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
  *   drop      u64 the index of the last command of an abandoned restore
  * </pre>
  *
+ * <p>A chunk whose id is negated announces the last index in a backup of the same log, in place of the offset. Release 1.3 ignores it
+ * as a chunk of another restore.
+ *
  * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
  * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.
  *
@@ -88,6 +91,11 @@ public final class RestoreProtocol {
     static ByteBuffer chunk(long restore, long position, byte[] bytes, boolean last) {
         ByteBuffer command = header(last ? LAST_CHUNK : CHUNK, 2 * Long.BYTES + bytes.length);
         return command.putLong(restore).putLong(position).put(bytes).flip();
+    }
+
+    /** Returns the command that announces the last index in the backup of a restore. */
+    static ByteBuffer backupIndex(long restore, long index) {
+        return chunk(-restore, index, new byte[1], false);
     }
 
     /** Returns the command that drops a restore, if its last command still has {@code index}. */

@@ -32,9 +32,16 @@ final class RestoreSender {
         this.completion = completion;
     }
 
-    /** See {@link NodeBackups#send}. */
-    long restore(InputStream content, long maxBytes, List<ByteBuffer> first) throws IOException {
+    /**
+     * See {@link NodeBackups#send}.
+     *
+     * @param backupIndex the last index in the backup, if that is of this log; else 0
+     */
+    long restore(InputStream content, long maxBytes, long backupIndex, List<ByteBuffer> first) throws IOException {
         long restore = log.prepare(RestoreProtocol.begin(maxBytes)).index();
+        if (backupIndex > 0) {
+            log.prepare(RestoreProtocol.backupIndex(restore, backupIndex));
+        }
         for (ByteBuffer command : first) {
             log.prepare(command);
         }

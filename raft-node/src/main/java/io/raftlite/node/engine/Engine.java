@@ -187,6 +187,7 @@ public final class Engine implements ReplicaInternals {
                 new Replica.Workers(loop, applier, this::complete),
                 new Replica.Options(
                         lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory));
+        replica.useBackupIndex(machine.restorable()::backupIndex);
         if (directory.filter(DataDirectory::needsAllVotes).isPresent()) {
             replica.recovered(LOST_ENTRIES);
         } else {
