@@ -264,12 +264,27 @@ final class Applier {
         return new Applied(ByteBuffer.allocate(Long.BYTES).putLong(0, number), appliedIndex, term);
     }
 
+    ByteBuffer lastKeyHashes(int limit) {
+        return sessions.lastKeyHashes(limit);
+    }
+
     Sessions.Usage usage() {
         return sessions.usage();
     }
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** Returns the first snapshot of a log; see {@link Replica#initial(StateMachine, long, long, ByteBuffer)}. */
+    Snapshot initial(long index, long startMillis, ByteBuffer keyHashes) {
+        RecentKeys inherited = new RecentKeys();
+        inherited.addAll(keyHashes.duplicate(), startMillis);
+        if (inherited.size() > 0) {
+            // The keys are read after the state, so the refusal must not say that the state has their effects.
+            sessions.restored(new LastRestore(index, startMillis));
+        }
+        return capture(inherited).content();
     }
 
     /** Captures the current state, for a snapshot of the applied index. */

@@ -177,6 +177,11 @@ public final class DurableState implements StateMachine {
      * @throws IllegalStateException if the machine cannot use the backup
      */
     public Snapshot begin(long incarnation, long index, InputStream backup) {
+        return begin(incarnation, index, 0, ByteBuffer.allocate(0), backup);
+    }
+
+    /** Like {@link #begin(long, long, InputStream)}, with the keys of {@link Replica#initial(StateMachine, long, long, ByteBuffer)}. */
+    public Snapshot begin(long incarnation, long index, long timeMillis, ByteBuffer keyHashes, InputStream backup) {
         return call(() -> {
             try {
                 var unused = database.open(incarnation, 0);
@@ -187,8 +192,7 @@ public final class DurableState implements StateMachine {
                     throw new IllegalStateException("the database cannot be read: " + damage.get(), damage.get());
                 }
                 return new Applier(this, Optional.of(this), () -> 0, SessionMemory.UNLIMITED)
-                        .capture(new RecentKeys())
-                        .content();
+                        .initial(index, timeMillis, keyHashes);
             } finally {
                 database.close();
             }

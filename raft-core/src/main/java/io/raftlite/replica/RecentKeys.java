@@ -126,6 +126,13 @@ final class RecentKeys {
         return chunks;
     }
 
+    /** Adds a key for each 16 bytes. */
+    void addAll(ByteBuffer hashes, long timeMillis) {
+        while (hashes.remaining() >= KeyHash.BYTES) {
+            add(new KeyHash(hashes.getLong(), hashes.getLong()), timeMillis);
+        }
+    }
+
     /** Adds the keys of a chunk. */
     void read(ByteBuffer chunk) throws IOException {
         if (chunk.remaining() % KeyHash.BYTES != Long.BYTES) {
@@ -133,8 +140,6 @@ final class RecentKeys {
         }
         long timeMillis = chunk.getLong();
         hasOwned |= !chunk.hasRemaining();
-        while (chunk.hasRemaining()) {
-            add(new KeyHash(chunk.getLong(), chunk.getLong()), timeMillis);
-        }
+        addAll(chunk, timeMillis);
     }
 }

@@ -184,6 +184,23 @@ public final class Replica {
         return new Applier(machine).capture(new RecentKeys()).content();
     }
 
+    /**
+     * Returns the first snapshot of a log that begins with the state of a backup. For two minutes of log time, a command with one of
+     * the keys is refused as one from {@linkplain RaftException.Rejected#isBeforeRestore before a restore}.
+     *
+     * @param index the index of the snapshot
+     * @param timeMillis its log time
+     * @param keyHashes the {@link #lastKeyHashes} of the old log at the backup
+     */
+    public static Snapshot initial(StateMachine machine, long index, long timeMillis, ByteBuffer keyHashes) {
+        return new Applier(machine).initial(index, timeMillis, keyHashes);
+    }
+
+    /** Returns 16 bytes for each of the last idempotency keys with a stored result, at most {@code limit}. Call it on the applier's thread. */
+    public ByteBuffer lastKeyHashes(int limit) {
+        return applier.lastKeyHashes(limit);
+    }
+
     /** Handles a message of a peer. */
     public void receive(Message message) {
         calls.run(() -> {

@@ -380,6 +380,18 @@ final class Sessions {
         return Optional.ofNullable(keys.get(command.key())).map(KeyedResult::stored);
     }
 
+    /** Returns the hashes of the last keys, at most {@code limit}. */
+    ByteBuffer lastKeyHashes(int limit) {
+        List<KeyedResult> all = keys.all();
+        List<KeyedResult> last = all.subList(Math.max(0, all.size() - limit), all.size());
+        ByteBuffer hashes = ByteBuffer.allocate(last.size() * KeyHash.BYTES);
+        for (KeyedResult result : last) {
+            KeyHash hash = KeyHash.of(new Origin.Keyed(result.key()));
+            hashes.putLong(hash.high()).putLong(hash.low());
+        }
+        return hashes.flip();
+    }
+
     /** Records the identity of the command whose result was just stored. */
     void storeFingerprint(Origin.Keyed origin, ByteBuffer identity) {
         KeyedResult storedResult = keys.get(origin.key());

@@ -124,6 +124,17 @@ class ApplierTest {
         assertThat(apply(later, "c").refusal().orElseThrow()).satisfies(ApplierTest::isRestored);
     }
 
+    @Test
+    void a_backup_gets_the_hashes_of_the_last_keys() {
+        Stream.of("a", "b", "c").forEach(key -> result(new Origin.Keyed(key), key));
+        RecentKeys inherited = new RecentKeys();
+
+        inherited.addAll(applier.lastKeyHashes(2), 0);
+
+        assertThat(Stream.of("a", "b", "c").filter(key -> inherited.has(KeyHash.of(new Origin.Keyed(key)))))
+                .containsExactly("b", "c");
+    }
+
     private void restoreBackupOf(long index) {
         applier.useBackupIndex(() -> index);
         restoreIndex = lastIndex + 1;

@@ -17,6 +17,7 @@ import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,9 @@ final class BackupBootstrap {
         Birth restored = new Birth(
                 config.clusterName(), clusterId(config, backup), config.self(), config.initialConfiguration());
         try (DataDirectory directory = host.open(config, restored)) {
-            begin(host, config, directory, backup, machine, database);
+            // All founders must compute the same index.
+            long index = Math.max(backup.header().resumeIndex(), config.tuning().firstIndex() - 1);
+            begin(host, config, directory, backup, index, machine, database);
         }
         return restored;
     }
@@ -80,7 +83,11 @@ final class BackupBootstrap {
         if (given.backup().isPresent()) {
             RestoreMark.write(config.data());
             try (DataDirectory directory = host.open(config, given.birth())) {
-                begin(host, config, directory, given.backup().get(), machine, database);
+                InitialBackup backup = given.backup().get();
+                long index = Math.max(
+                        backup.header().resumeIndex(Instant.now()),
+                        config.tuning().firstIndex() - 1);
+                begin(host, config, directory, backup, index, machine, database);
             }
         }
         return given.birth();
@@ -141,12 +148,13 @@ final class BackupBootstrap {
             NodeConfig config,
             DataDirectory directory,
             InitialBackup backup,
+            long index,
             StateMachine machine,
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
         try (DiskReservation space = host.diskBudget().open(DiskBudget.Work.RESTORE, config.data())) {
             space.require(FileTree.bytes(config.data()) + Files.size(backup.file()));
-            load(config, directory, backup, machine, database);
+            load(config, directory, backup, index, machine, database);
         }
     }
 
@@ -154,18 +162,18 @@ final class BackupBootstrap {
             NodeConfig config,
             DataDirectory directory,
             InitialBackup backup,
+            long index,
             StateMachine machine,
             Optional<NodeDatabase> database)
             throws NodeException, IOException {
         if (!RestoreMark.isUnused(directory)) {
             throw new NodeException("another process has used " + config.data() + " meanwhile; start again");
         }
-        long index = Math.max(backup.baseIndex(), config.tuning().firstIndex() - 1);
         logger.warn(
                 "{} [STATE] starts from a backup, and lacks all later writes file={} origin={} firstIndex={}",
                 config.name(),
                 backup.file(),
-                backup.header().origin(),
+                backup.header().originForLog(),
                 index + 1);
         Snapshot state;
         try {

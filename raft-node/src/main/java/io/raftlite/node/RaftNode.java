@@ -46,6 +46,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -210,6 +211,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
                 trial,
                 host.diskBudget(),
                 engine::logTimeMillis,
+                () -> engine.lastKeyHashes(BackupHeader.MAX_KEYS),
                 () -> host.catalogFields(config));
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);
         engine.monitor().follow(status -> {

@@ -15,6 +15,7 @@ import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +103,46 @@ class StartFromBackupTest {
             assertThat(joined.read(Sum.number(0)).get(1, MINUTES).result().getLong(0))
                     .isEqualTo(12);
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("machines")
+    void a_new_log_does_not_apply_a_command_of_its_backup_again(Supplier<StateMachine> machine) throws Exception {
+        Path file = directory.resolve("backup");
+        Origin deposit = new Origin.Keyed("deposit");
+        try (RaftNode old = RaftNode.start(alone("old").build(), machine.get())) {
+            old.submit(Sum.number(100), deposit).get(1, MINUTES);
+            old.backup(file);
+        }
+
+        try (RaftNode node = RaftNode.start(alone("new").restore(file).build(), machine.get())) {
+            assertThatThrownBy(() -> node.submit(Sum.number(100), deposit).get(1, MINUTES))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RaftException.Rejected.class,
+                            refusal -> assertThat(refusal.isBeforeRestore()).isTrue());
+            assertThat(add(node, 0)).isEqualTo(100);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_second_group_from_one_backup_begins_above_the_indexes_of_the_first() throws Exception {
+        Path file = backup("five", Sum.number(5).array());
+        Duration wait = Duration.ofMinutes(1);
+        List<Long> indexes = new ArrayList<>();
+        try (RaftGroups node = RaftGroups.builder(alone("A").build())
+                .kind("sum", name -> new Sum())
+                .start()) {
+            for (String name : List.of("first", "second")) {
+                node.create(name, "sum", Set.of(), file, wait);
+                RaftNode group = node.find(name).orElseThrow();
+                indexes.add(group.status().firstIndex());
+                indexes.add(group.submit(Sum.number(1)).get(1, MINUTES).index());
+            }
+        }
+
+        assertThat(indexes).isSorted().doesNotHaveDuplicates();
     }
 
     @Test

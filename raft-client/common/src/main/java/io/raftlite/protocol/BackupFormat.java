@@ -39,11 +39,12 @@ import org.jspecify.annotations.Nullable;
  *   group=ID               the id of a group that was created at run time
  *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
  *   recoveries=N, incarnations=N,N   connect a log with its past
+ *   keys=BASE64URL         16 bytes for each recent idempotency key, for a log that begins with this backup
  *   empty=true             the log has had no command
  * </pre>
  *
  * <p>Release 1.0 wrote only the cluster's id as the origin. Release 1.1 added the index, and expects it at the end.
- * Release 1.3 added the log time.
+ * Release 1.3 added the log time, and release 1.4 the keys.
  *
  * <p>All numbers are big-endian. Sessions and members are not included: they belong to the original cluster.
  */

@@ -49,11 +49,6 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
         }
     }
 
-    /** Returns the index before the first entry of the log. */
-    public long baseIndex() {
-        return header.resumeIndex();
-    }
-
     /**
      * Returns the log time at which the log begins. A database is copied after the header is made, so it may have later commands.
      * The margin for their time is fixed, because all founders must compute the same.
@@ -68,25 +63,28 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
      */
     public Snapshot load(StateMachine machine, Optional<NodeDatabase> database, long incarnation, long index)
             throws IOException {
+        long timeMillis = timeMillis(database.isPresent());
+        ByteBuffer keys = header.keyHashes();
         if (database.isPresent()) {
             try (InputStream content = BackupFormat.content(file)) {
-                return database.get().begin(incarnation, index, content);
+                return database.get().begin(incarnation, index, timeMillis, keys, content);
             }
         }
         if (Backup.hasFiles(file)) {
             throw new IOException("it has the files of a database, and this state machine has none");
         }
         if (machine instanceof SelfRestoringMachine own) {
-            return Replica.initial(new FixedState(own.initialState(file)));
+            return Replica.initial(new FixedState(own.initialState(file)), index, timeMillis, keys);
         }
         tryOut(machine, index);
-        return Replica.initial(new FixedState(out -> {
+        Snapshot state = out -> {
             try (InputStream content = BackupFormat.content(file)) {
                 MarkEscapingStream escaped = new MarkEscapingStream(out);
                 content.transferTo(escaped);
                 escaped.endBlock();
             }
-        }));
+        };
+        return Replica.initial(new FixedState(state), index, timeMillis, keys);
     }
 
     /** Empties the machine afterwards: the replica reads the state again, and the heap may not hold it twice. */

@@ -65,11 +65,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final DiskReservation openRestore;
 
     private final LongSupplier logTimeMillis;
+    private final Supplier<ByteBuffer> lastKeyHashes;
     private final Supplier<String> catalogFields;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
 
     /**
      * @param applicationCalls the calls of the application, which wait longer for a leader than those of clients
+     * @param lastKeyHashes returns the hashes of the idempotency keys for a backup, on the applier's thread
      * @param catalogFields returns the fields {@code group} and {@code catalog} of a {@link BackupFormat backup}, as far as they apply
      */
     public NodeBackups(
@@ -82,7 +84,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             BackupTrial trial,
             DiskBudget disk,
             LongSupplier logTimeMillis,
+            Supplier<ByteBuffer> lastKeyHashes,
             Supplier<String> catalogFields) {
+        this.lastKeyHashes = lastKeyHashes;
         this.catalogFields = catalogFields;
         this.logTimeMillis = logTimeMillis;
         this.trial = trial;
@@ -116,11 +120,29 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
 
     @Override
     public CompletableFuture<Backups.Captured> capture() {
-        return capture(node.calls()).thenApply(at -> {
+        return capture(node.calls()).thenCompose(at -> keysAfter(at.index).handle((keys, failure) -> {
+            if (failure != null) {
+                at.state.release();
+                throw Calls.reason(failure);
+            }
             String origin = Backup.origin(
-                    identity(), node.status().logId(), Instant.now(), logTimeMillis.getAsLong(), at.index);
+                    identity() + BackupHeader.keysField(keys),
+                    node.status().logId(),
+                    Instant.now(),
+                    logTimeMillis.getAsLong(),
+                    at.index);
             return new Backups.Captured(at.index, new Backup(clusterName(), origin, at.state));
-        });
+        }));
+    }
+
+    /** Returns the hashes of the last idempotency keys, which include those of the commands up to an index. */
+    private CompletableFuture<ByteBuffer> keysAfter(long index) {
+        AtomicReference<ByteBuffer> hashes = new AtomicReference<>();
+        ByteBuffer query = machine.taskQuery(() -> hashes.set(lastKeyHashes.get()));
+        return node.calls()
+                .read(query, Consistency.STALE, index)
+                .whenComplete((read, failure) -> machine.removeTask(query))
+                .thenApply(read -> hashes.get());
     }
 
     /** Returns the start of a backup's origin. Call it after the state was captured. */
@@ -286,7 +308,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                     node.name(status.self()),
                     node.name(old.get()));
         } else {
-            Backups.awaitPreparation(applicationCalls.jump(backup.resumeIndex(), timeMillis));
+            Backups.awaitPreparation(applicationCalls.jump(backup.resumeIndex(Instant.now()), timeMillis));
         }
     }
 

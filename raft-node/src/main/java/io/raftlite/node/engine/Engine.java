@@ -227,6 +227,11 @@ public final class Engine implements ReplicaInternals {
         return replica.logTimeMillis();
     }
 
+    /** See {@link Replica#lastKeyHashes}. */
+    public ByteBuffer lastKeyHashes(int limit) {
+        return replica.lastKeyHashes(limit);
+    }
+
     public int priorityLimit() {
         return holdsElections ? 0 : host.priorityLimit();
     }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,9 +100,10 @@ public final class NodeDatabase {
     }
 
     /** See {@link DurableState#begin}; {@link #open} follows. */
-    public Snapshot begin(long incarnation, long index, InputStream backup) throws IOException {
+    public Snapshot begin(long incarnation, long index, long timeMillis, ByteBuffer keyHashes, InputStream backup)
+            throws IOException {
         directory.recover();
-        return state.begin(incarnation, index, backup);
+        return state.begin(incarnation, index, timeMillis, keyHashes, backup);
     }
 
     /** Returns the state machine for the replica. */

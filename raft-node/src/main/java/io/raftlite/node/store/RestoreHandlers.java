@@ -90,7 +90,7 @@ final class RestoreHandlers {
                 return Problem.NOT_EMPTY.response(
                         "the store of this cluster is not empty, and " + whose + "; nothing was done", members);
             }
-            logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.origin());
+            logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.originForLog());
             return replace(file, force, whose);
         } catch (StoreReplacement.TooLargeException tooLarge) {
             return Problem.MEMORY_FULL.response(String.valueOf(tooLarge.getMessage()), members);
