@@ -182,9 +182,16 @@ final class ZoneFindings {
     /** Returns whether the nodes can take this many voters of a group with less than half of them in each zone. */
     private boolean canSpread(Group group, int voters) {
         Set<String> current = group.votersAfterMove();
+        // The planner moves no voter to a node that has a learner of the group.
+        List<String> learners = group.replicas().stream()
+                .filter(replica -> !replica.voter())
+                .map(OverviewResponse.Replica::node)
+                .toList();
         List<Node> capable = hosts.stream()
                 .filter(node -> current.contains(node.id())
-                        || (node.mayRun(group.kind()) && node.availableBytes().orElse(Long.MAX_VALUE) > group.bytes()))
+                        || (!learners.contains(node.id())
+                                && node.mayRun(group.kind())
+                                && node.availableBytes().orElse(Long.MAX_VALUE) > group.bytes()))
                 .toList();
         int capacity = byZone(capable).values().stream()
                 .mapToInt(zone -> Math.min(zone.size(), (voters - 1) / 2))

@@ -5,6 +5,7 @@ import io.raftlite.protocol.OverviewResponse.Group;
 import io.raftlite.protocol.OverviewResponse.Node;
 import io.raftlite.protocol.OverviewResponse.Replica;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ final class Overviews {
 
     /**
      * @param nodes such as {@code "a1 b1 c d2!"}: the id, the zone if it has one, and a mark if it is down
-     * @param groups such as {@code "x=abc"}, with its voters, or {@code "x=abc,c>d"} during a move; {@code fixed} is a fixed group
+     * @param groups such as {@code "x=abc"}, with its voters, and a learner in upper case, or {@code "x=abc,c>d"} during a move; {@code fixed} is a fixed group
      */
     static OverviewResponse of(String nodes, String... groups) {
         List<Node> all = Stream.of(nodes.split(" ")).map(Overviews::node).toList();
@@ -44,7 +45,9 @@ final class Overviews {
         String[] parts = text.split("[=,>]", -1);
         String name = parts[0];
         List<Replica> replicas = Stream.of(parts[1].split(""))
-                .map(id -> new Replica(id, true, cluster.node(id).orElseThrow().up() ? Replica.FOLLOWER : Replica.DOWN))
+                .map(id -> cluster.node(id)
+                        .map(node -> new Replica(id, true, node.up() ? Replica.FOLLOWER : Replica.DOWN))
+                        .orElseGet(() -> new Replica(id.toLowerCase(Locale.ROOT), false, Replica.LEARNER)))
                 .toList();
         boolean isCreated = !name.equals("fixed") && !name.equals(Groups.CATALOG);
         return new Group(

@@ -57,6 +57,11 @@ class ZoneFindingsTest {
     }
 
     @Test
+    void no_rebalance_is_advised_if_the_only_node_of_a_zone_has_a_learner_of_the_group() {
+        assertThat(findings("a1 b2 c3 d1", "x=abdC")).singleElement().asString().doesNotContain("spread the voters");
+    }
+
+    @Test
     void a_fixed_group_needs_its_program() {
         assertThat(findings("a1 b2 c3 d1", "fixed=abd"))
                 .singleElement()
