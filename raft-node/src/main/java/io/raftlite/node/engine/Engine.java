@@ -149,6 +149,10 @@ public final class Engine implements ReplicaInternals {
         SystemClock clock = new SystemClock();
         RecoveredState recovered =
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
+        // This needs the entries of the log, which forgets them when the replica starts it.
+        this.holdsElections = directory
+                .filter(data -> host.holdsElections(config.advertise(), data))
+                .isPresent();
         MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> {
             data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes));
@@ -193,9 +197,6 @@ public final class Engine implements ReplicaInternals {
         } else {
             directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
         }
-        this.holdsElections = directory
-                .filter(data -> host.holdsElections(config.advertise(), data))
-                .isPresent();
         replica.limitPriority(priorityLimit());
         // In a group that is created from a backup, only the member that has read the file can found the log.
         if (isFromBackup

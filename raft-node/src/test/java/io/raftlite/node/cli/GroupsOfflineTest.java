@@ -180,6 +180,29 @@ class GroupsOfflineTest {
     }
 
     @Test
+    void a_recovered_group_that_has_had_a_leader_needs_no_confirmation_after_a_restart() throws Exception {
+        found("A", "B", "C");
+        create("orders", "A", "B", "C");
+        stop();
+        assertThat(run("recover", "--members", "C", "--data", data("C"), "--yes"))
+                .isZero();
+        Path plan = directory.resolve("C/recovery");
+        byte[] stored = Files.readAllBytes(plan);
+        start("C");
+        add("C", "orders", 10);
+        stop();
+        // The node has stopped before it could delete its plan.
+        Files.write(plan, stored);
+        start("A");
+        start("B");
+
+        start("C");
+
+        group("C", "orders").ready().get(1, MINUTES);
+        assertThat(add("C", "orders", 0)).isEqualTo(13);
+    }
+
+    @Test
     void a_copy_that_missed_its_move_and_was_recovered_alone_never_leads() throws Exception {
         found("A", "B", "C", "D", "E");
         create("moved", "A", "B", "C");
