@@ -93,6 +93,13 @@ public record Copy(
                 .isPresent();
     }
 
+    boolean isRecordedIn(Configuration configuration) {
+        return configuration
+                .member(birth.self())
+                .filter(member -> member.incarnation() == incarnation)
+                .isPresent();
+    }
+
     /** Returns the copy that another member is assumed to have, when it cannot be asked. */
     Copy assumedAt(Member member) {
         Birth other = new Birth(birth.clusterName(), birth.cluster(), member.id(), birth.initial());

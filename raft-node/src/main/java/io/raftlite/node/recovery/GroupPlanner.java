@@ -277,7 +277,7 @@ final class GroupPlanner {
                 .filter(copy -> copy.isPending() && copy.configuration().recoveries() == done)
                 .filter(copy -> Nodes.of(copy.configuration().members()).ids().equals(nodes(continuing)))
                 .filter(copy -> continuing.stream().allMatch(other -> canContinueIn(other, copy)))
-                .filter(copy -> admitEachOther(continuing, copy.cluster()))
+                .filter(copy -> admitEachOther(continuing, copy))
                 .findFirst();
         if (begun.isPresent()) {
             return order(begun.get().cluster(), retired, Optional.of(begun.get().configuration()), List.of());
@@ -295,11 +295,19 @@ final class GroupPlanner {
                                 < pending.configuration().recoveries());
     }
 
-    /** A copy that was recovered on its own may have recorded an earlier disk of another survivor, and refuses the present one. */
-    private static boolean admitEachOther(List<Copy> continuing, String cluster) {
-        return continuing.stream()
-                .filter(copy -> copy.cluster().equals(cluster))
-                .allMatch(copy -> continuing.stream().allMatch(other -> other.isMemberOf(copy.configuration())));
+    /**
+     * A copy that was recovered on its own may have recorded an earlier disk of another survivor, and refuses the present one. Two such
+     * copies that have not recorded each other derive different ids, and take those for two logs.
+     */
+    private static boolean admitEachOther(List<Copy> continuing, Copy begun) {
+        Function<Copy, Configuration> members =
+                copy -> (copy.cluster().equals(begun.cluster()) ? copy : begun).configuration();
+        return continuing.stream().allMatch(copy -> continuing.stream().allMatch(other -> {
+            Configuration own = members.apply(copy);
+            Configuration others = members.apply(other);
+            return other.isMemberOf(own)
+                    && (own.logId() == others.logId() || other.isRecordedIn(own) || copy.isRecordedIn(others));
+        }));
     }
 
     private static Member voter(Copy copy, Copy source) {

@@ -264,6 +264,28 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void a_plan_whose_survivors_have_not_recorded_each_other_is_replaced() {
+        List.of("C", "D").forEach(node -> new Disk(node, "ABCD").endsAt(7));
+        GroupDecision first = plan("AB");
+        for (String node : List.of("C", "D")) {
+            List<Member> known = nodes("CD").stream()
+                    .map(id -> new Member(
+                            NodeId.of(id),
+                            "http://" + id + ":1",
+                            Member.Kind.VOTER,
+                            id.equals(node) ? id.charAt(0) : 0))
+                    .toList();
+            long derivedId = 2L * node.charAt(0);
+            new Disk(node, "")
+                    .after(first)
+                    .with(disk -> disk.members = new Configuration(known, List.of(), 1, derivedId))
+                    .endsAt(7);
+        }
+
+        assertThat(plan("AB").order().retired()).contains(first.order().cluster());
+    }
+
+    @Test
     void a_plan_in_which_one_survivor_has_recorded_an_earlier_disk_of_another_is_replaced() {
         List.of("C", "D").forEach(node -> new Disk(node, "ABCD").endsAt(7));
         GroupDecision first = plan("AB");
