@@ -10,16 +10,21 @@ final class LifecycleMutants {
     private static final String CATALOG = "node/catalog/";
 
     /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
-    private static final Map<String, Long> KNOWN_SEEDS = Map.of(
-            "a wiped founder ignores the calls of its members", 64L,
-            "a wiped sole founder keeps its second cluster", 316L,
-            "a create ignores later deletes", 76L,
-            "a new log gets its id after its first commands", 128L,
-            "the catalog ignores the names of fixed groups", 112L,
-            "a removed node keeps its deleted groups", 75L,
-            "a name is used again while its deleted group may serve", 68L,
-            "a majority of the survivors elects the first leader", 395L,
-            "a recovery ignores a move that only the catalog knows", 68L);
+    private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
+            Map.entry("a wiped founder ignores the calls of its members", 48L),
+            Map.entry("a wiped sole founder keeps its second cluster", 181L),
+            Map.entry("a late founder founds its group again with a joiner's vote", 302L),
+            Map.entry("a new log gets its id after its first commands", 472L),
+            Map.entry("the catalog ignores the names of fixed groups", 259L),
+            Map.entry("a removed node keeps its deleted groups", 75L),
+            Map.entry("a name is used again while its deleted group may serve", 76L),
+            Map.entry("a report brings a deleted group back", 1041L),
+            Map.entry("a majority of the survivors elects the first leader", 661L),
+            Map.entry("a recovery ignores a move that only the catalog knows", 172L),
+            Map.entry("wiped founders of several voters go on", 129L),
+            Map.entry("a wiped founder takes its recovered cluster for another one", 257L),
+            Map.entry("a missing last log file passes for a shorter log", 71L),
+            Map.entry("a log from a backup forgets its keys", 108L));
 
     private LifecycleMutants() {}
 
@@ -147,7 +152,61 @@ final class LifecycleMutants {
                         "replica/Applier.java",
                         "sessions.lastRestore().requireAfter(entryId);",
                         "",
-                        "an acknowledged command has its effect"));
+                        "an acknowledged command has its effect"),
+                of(
+                        "wiped founders of several voters go on",
+                        "node/engine/FoundingGuard.java",
+                        "isWiped = true;",
+                        "",
+                        "one log"),
+                of(
+                        "a wiped founder takes its recovered cluster for another one",
+                        "node/engine/Engine.java",
+                        "transport.clusterName(birth.clusterName());",
+                        "",
+                        "one log"),
+                of(
+                        "a stored plan does not isolate its survivor",
+                        "node/NodeRecovery.java",
+                        "group.engine().transport().close();",
+                        "",
+                        "a plan stays true"),
+                of(
+                        "a survivor does not ask the lost nodes again",
+                        "node/NodeRecovery.java",
+                        "if (!returned.isEmpty()) {",
+                        "if (returned == null) {",
+                        "a plan stays true"),
+                of(
+                        "a second plan keeps the orders of the first",
+                        "node/recovery/RecoveryCoordinator.java",
+                        "|| staged.contains(order.group())",
+                        "|| staged == null",
+                        "a plan stays true"),
+                of(
+                        "a log file that was cut passes for a crash",
+                        "node/storage/LogRecovery.java",
+                        "if (last.sizeBytes() < reservedBytes && !showsEnd) {",
+                        "if (false) {",
+                        "a damaged node loses nothing, or does not vote"),
+                of(
+                        "a missing last log file passes for a shorter log",
+                        "node/storage/LogRecovery.java",
+                        "if (last.header().hasNext(last.file())) {",
+                        "if (false) {",
+                        "a damaged node loses nothing, or does not vote"),
+                of(
+                        "a log from a backup forgets its keys",
+                        "replica/Applier.java",
+                        "inherited.addAll(keyHashes.duplicate(), startMillis);",
+                        "",
+                        "a command is applied once"),
+                of(
+                        "two logs from one backup begin at one index",
+                        "node/BackupBootstrap.java",
+                        "resumeIndex(Instant.now())",
+                        "resumeIndex()",
+                        "an index is given out once"));
     }
 
     private static Mutant of(String name, String file, String old, String replacement, String breaks) {

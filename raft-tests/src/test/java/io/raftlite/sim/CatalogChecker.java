@@ -145,8 +145,6 @@ final class CatalogChecker {
         Catalog.State before = log.latest;
         log.latest = state;
         boolean isReplayed = before.index() < log.lostIndex;
-        checker.require(
-                !checker.mustHalt(copy), copy.group, "a founder serves alone after a member has called it wiped", copy);
         for (GroupEntry old : before.groups().values()) {
             if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {
                 log.deleteIndexes.put(old.name(), before.index() + 1);
@@ -168,6 +166,7 @@ final class CatalogChecker {
                     && !entry.move().equals(old.get().move())) {
                 run.note(
                         () -> "the catalog moves " + group + ": " + entry.move().get());
+                old.get().move().ifPresent(canceled -> checker.voters().canceled(group, NodeId.of(canceled.to())));
                 checker.require(isReplayed || isWanted("POST", group), group, "a late move hits a later group", group);
             }
             group.isFounded |= entry.isFounded();

@@ -1,12 +1,15 @@
 package io.raftlite.sim;
 
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.sim.LogHistory.Step;
 import io.raftlite.sim.NumberList.Summary;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -21,6 +24,8 @@ final class DataChecker {
     /** A write that a member has applied. */
     private record Application(Step step, LogHistory log) {}
 
+    private static final long KEY_MILLIS = 120_000;
+
     private final LifecycleRun run;
     private final LifecycleChecker checker;
     private final Map<Long, GroupHistory> submitted = new HashMap<>();
@@ -34,6 +39,12 @@ final class DataChecker {
     /** For each recovered group, the last number that was sent before. The old log may have such a write at any index. */
     private final Map<GroupHistory, Long> lastNumbers = new HashMap<>();
 
+    /** The groups that were created from a backup. All with one name have the same. */
+    private final List<GroupHistory> fromBackups = new ArrayList<>();
+
+    /** The writes that were repeated in a group whose backup has them. */
+    private final Set<Long> inherited = new HashSet<>();
+
     private long lastNumber;
 
     DataChecker(LifecycleRun run, LifecycleChecker checker) {
@@ -44,6 +55,9 @@ final class DataChecker {
     /** Checks that each member applies a number at the same index and time, and after the same numbers. */
     void applied(LifecycleHost host, Step step) {
         GroupHistory group = submitted.get(step.number());
+        SafetyChecker.require(
+                !inherited.contains(step.number()) || !has(step.before(), step.number()),
+                "a log from a backup applies a write of that backup again: " + step);
         GroupCopy copy = host.copy(group.name);
         List<Application> earlier = applications.computeIfAbsent(step.number(), none -> new ArrayList<>());
         boolean isOwn = copy != null && copy.group == group;
@@ -69,6 +83,16 @@ final class DataChecker {
             return;
         }
         String facts = group + " at " + host.id() + " applies " + step;
+        if (fromBackups.contains(group) && !group.mayRewind) {
+            checker.require(
+                    fromBackups.stream()
+                            .filter(sibling ->
+                                    sibling != group && sibling.name.equals(group.name) && !sibling.mayRewind)
+                            .noneMatch(sibling -> sibling.log(0).steps.containsKey(step.index())),
+                    group,
+                    "two logs from one backup use the same index",
+                    facts);
+        }
         checker.require(other == null, group, "members of one log have different data", facts + ", not " + other);
         checker.require(
                 earlier.size() == 1 || (group.mayRewind && !has(step.before(), step.number())),
@@ -88,16 +112,39 @@ final class DataChecker {
             String lost = facts + ", after " + log.lost;
             checker.require(step.index() > log.lost.index(), group, "a recovered log uses a lost index", lost);
             // No survivor knows how far the time of the lost nodes has got, and a margin would let leases expire early.
-            if (step.after().timeMillis() < log.lost.after().timeMillis()) {
-                run.count("excused below the time of a lost write");
-            }
+            run.excuse(
+                    LifecycleExcuse.TIME_OF_LOST_WRITE,
+                    step.after().timeMillis() < log.lost.after().timeMillis());
         }
         requireUnbroken(group, log);
     }
 
+    void foundedFrom(GroupHistory group, Summary backup) {
+        group.initial = backup;
+        fromBackups.add(group);
+    }
+
+    /**
+     * Returns whether a new log must know the key of a write: the backup has its effect, and was made within two minutes of log
+     * time. From then on, nobody may apply the write to a state that has it.
+     */
+    boolean inherits(Summary state, BackupHeader backup, long number) {
+        boolean isKnown = has(state, number)
+                && applications.get(number).stream()
+                        .allMatch(one -> one.step.index() <= backup.index()
+                                && backup.logTimeMillis() - one.step.after().timeMillis() < KEY_MILLIS);
+        if (isKnown) {
+            inherited.add(number);
+        }
+        return isKnown;
+    }
+
     /** Records that a group is recovered, and must keep its first log up to an index. */
     void rewind(GroupHistory group, long keptIndex) {
-        group.possibleStates.addAll(group.log(group.firstLog()).rewind(keptIndex));
+        LogHistory log = group.log(group.firstLog());
+        long lastIndex = log.steps.isEmpty() ? 0 : log.steps.lastKey();
+        group.possibleStates.addAll(log.rewind(keptIndex));
+        run.excuse(LifecycleExcuse.INDEXES_OF_LOST_RESTORE, lastIndex > (log.lost == null ? 0 : log.lost.index()));
         lastNumbers.put(group, lastNumber);
     }
 
@@ -131,6 +178,12 @@ final class DataChecker {
                     .findAny()
                     .orElse(null);
             Object facts = copy + " acknowledges " + number + " at " + applied.index();
+            boolean hasJoinedLostNodes = isLeftBehind
+                    && !copy.isSurvivor
+                    && group.copies.stream().anyMatch(other -> other.isLost() && other.host.hasReturned());
+            if (run.excuse(LifecycleExcuse.NEW_COPY_OF_LOST_NODES, hasJoinedLostNodes)) {
+                return;
+            }
             checker.require(!isLeftBehind, group, "the old and the recovered log of a group acknowledge writes", facts);
             boolean isOfFirstLog = own != null && own.log == group.log(group.firstLog());
             checker.require(
@@ -164,8 +217,11 @@ final class DataChecker {
     Consumer<Summary> reads(GroupCopy copy) {
         GroupHistory group = copy.group;
         Predicate<Predicate<Summary>> anyState = statesFromNow(group);
+        // A founder may get its read index in a second log, and then join the first one before it has applied that far.
+        boolean mayChangeLog = copy.isFounder && copy.logId == 0;
         return result -> {
-            boolean isOfOtherLog = group.mayHaveSecondLog && copy.logId != group.firstLog();
+            boolean isOfOtherLog = group.mayHaveSecondLog
+                    && (copy.logId != group.firstLog() || (mayChangeLog && group.logs.size() > 1));
             checker.require(
                     isOfOtherLog || anyState.test(result::equals),
                     group,

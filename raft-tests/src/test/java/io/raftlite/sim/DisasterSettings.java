@@ -12,13 +12,17 @@ import java.util.Optional;
  * @param identified the probability that a write has an idempotency key or a session
  * @param recovery how the cluster is recovered; empty if no majority is lost on purpose
  * @param recoveryAfter the share of the faults that comes before that loss
+ * @param hasSecondRecovery whether the recovered cluster loses its majority too
+ * @param wipesFounders whether a majority of the founders loses its disks, after the recoveries if there are any
  */
 record DisasterSettings(
         List<Operation> operations,
         long operationPauseNanos,
         double identified,
         Optional<LifecycleRecovery.Operation> recovery,
-        double recoveryAfter) {
+        double recoveryAfter,
+        boolean hasSecondRecovery,
+        boolean wipesFounders) {
     static DisasterSettings of(long seed) {
         Lots random = new Lots(seed, "disasters");
         boolean hasBackups = random.happens(0.3);
@@ -29,6 +33,8 @@ record DisasterSettings(
                 hasBackups || hasRecovery ? random.oneOf(List.of(0.0, 0.5, 0.9)) : 0,
                 Optional.of(random.oneOf(List.of(LifecycleRecovery.Operation.values())))
                         .filter(operation -> hasRecovery),
-                random.between(10, 60) / 100.0);
+                random.between(5, 50) / 100.0,
+                random.happens(0.4),
+                random.happens(hasRecovery ? 0.4 : 0.08));
     }
 }

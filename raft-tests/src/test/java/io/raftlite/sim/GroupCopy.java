@@ -32,6 +32,9 @@ final class GroupCopy {
     /** The highest index that was durable here, and known to be committed. */
     long committedIndex;
 
+    /** Whether it has survived a loss of the majority. */
+    boolean isSurvivor;
+
     /** The index of its configuration when the majority was lost. */
     long lostConfigurationIndex;
 
@@ -52,6 +55,12 @@ final class GroupCopy {
 
     /** Its last index before it learned that id. */
     long lastIndexBeforeId;
+
+    /** Whether a file of its node was damaged since it last ran. */
+    boolean isDamaged;
+
+    /** When it has last started. */
+    long runsSinceNanos;
 
     /** Null while it does not run. */
     RaftNode node;

@@ -4,9 +4,16 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
 import io.raftlite.node.http.Problem;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.sim.NumberList.Summary;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -22,6 +29,8 @@ final class LifecycleBackups {
         RESTORE_UNREADABLE,
         /** Deletes a group, creates it again, and restores it. */
         RESTORE_INTO_NEW_GROUP,
+        /** Deletes a group, and creates it from a backup, once or twice. */
+        CREATE_FROM_BACKUP,
         /** Wipes all disks, founds the cluster again, and restores the latest backup of each name. */
         RESTORE_INTO_NEW_CLUSTER,
         /** Wipes all disks of plain nodes, and starts the founders with {@code --restore}. */
@@ -30,14 +39,28 @@ final class LifecycleBackups {
 
     private static final long TIMEOUT_NANOS = 20 * SECOND;
     private static final int ATTEMPTS = 4;
+    private static final int MAGIC_AND_FORMAT_BYTES = 12;
 
     @SuppressWarnings("ArrayRecordComponent") // Files are never compared.
-    private record BackupFile(String name, byte[] bytes) {}
+    private record BackupFile(String name, byte[] bytes, GroupHistory source) {
+        BackupHeader header() {
+            try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+                in.skipNBytes(MAGIC_AND_FORMAT_BYTES);
+                return new BackupHeader(in.readUTF(), in.readUTF());
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+    }
 
     private final LifecycleRun run;
     private final LifecycleWorkload workload;
     private final Lots random;
     private final List<BackupFile> files = new ArrayList<>();
+
+    /** For each name, the backup from which all its groups are created. */
+    private final Map<String, BackupFile> firstStates = new HashMap<>();
+
     private boolean hasLostAllDisks;
 
     LifecycleBackups(LifecycleRun run, LifecycleWorkload workload, Lots random) {
@@ -76,6 +99,8 @@ final class LifecycleBackups {
             case RESTORE_UNREADABLE -> restoreUnreadable(file);
             case RESTORE_INTO_NEW_GROUP ->
                 !run.settings().isPlain() && run.operator().client().delete(file.name) && create(file) && restore(file);
+            case CREATE_FROM_BACKUP ->
+                !run.settings().isPlain() && createFrom(file) && (random.happens(0.5) || createFrom(file));
             case RESTORE_INTO_NEW_CLUSTER -> restoreIntoNewCluster();
             case START_FROM_BACKUP -> run.settings().isPlain() && startFrom(file);
             default -> restore(file);
@@ -98,7 +123,7 @@ final class LifecycleBackups {
         });
         if (reply.isOk()) {
             run.note(() -> "backup " + chosen.group + " has " + NumberList.summaryIn(reply.body()));
-            files.add(new BackupFile(chosen.group.name, reply.body()));
+            files.add(new BackupFile(chosen.group.name, reply.body(), chosen.group));
             // These are the writes that a restore will undo.
             for (long left = random.between(0, 3); left > 0 && chosen.runs(); left--) {
                 workload.use(chosen);
@@ -111,6 +136,37 @@ final class LifecycleBackups {
         return run.settings().isPlain()
                 || run.operator().create(file.name)
                 || copyOf(file.name).isPresent();
+    }
+
+    /** Returns the state with which a group of this name begins, if it is created from a backup. */
+    Summary firstStateOf(String name) {
+        return NumberList.summaryIn(firstStates.get(name).bytes);
+    }
+
+    private boolean createFrom(BackupFile chosen) {
+        BackupFile file = firstStates.computeIfAbsent(chosen.name, none -> chosen);
+        boolean isDone = run.hasFaults()
+                && run.operator().client().delete(file.name)
+                && run.operator().client().create(file.name, file.bytes);
+        run.threads().await(() -> !isDone || leaderOf(file.name).isPresent(), TIMEOUT_NANOS);
+        Optional<GroupCopy> created = leaderOf(file.name)
+                .filter(copy ->
+                        isDone && copy.group != file.source && copy.group.initial.equals(firstStateOf(file.name)));
+        // The log of the backup may have got a write by a restore, and so without its key.
+        if (file.source.logs.size() == 1 && !file.source.isRecovered()) {
+            created.filter(copy -> !copy.group.mayRewind && copy.group.logs.size() == 1)
+                    .ifPresent(copy ->
+                            workload.repeatInherited(file.source, firstStateOf(file.name), file.header(), copy));
+        }
+        created.ifPresent(workload::use);
+        run.threads().sleep(SECOND);
+        return isDone;
+    }
+
+    private Optional<GroupCopy> leaderOf(String name) {
+        return workload.runningCopies().stream()
+                .filter(copy -> copy.group.name.equals(name) && copy.status.isLeader() && !copy.group.isDeleted)
+                .findFirst();
     }
 
     private boolean restoreIntoNewCluster() {

@@ -7,6 +7,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.replica.Applied;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -28,9 +30,6 @@ final class LifecycleChecker {
     /** How long a node may need to act on what it could have learned from a member. */
     static final long LEARNING_NANOS = 15 * SECOND;
 
-    /** How long a node may need to act on a call that has reached it. */
-    private static final long HALTING_NANOS = SECOND / 2;
-
     /** A name in one cluster. A second log of the catalog is a second cluster. */
     private record Name(long catalogLog, String name) {}
 
@@ -38,6 +37,7 @@ final class LifecycleChecker {
     private final CatalogChecker catalogs;
     private final DataChecker data;
     private final RecoveryChecker recoveries;
+    private final FoundingChecker founders;
     private final VoterChecker voters = new VoterChecker(this);
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
 
@@ -61,6 +61,7 @@ final class LifecycleChecker {
         this.catalogs = new CatalogChecker(run, this);
         this.data = new DataChecker(run, this);
         this.recoveries = new RecoveryChecker(run, this);
+        this.founders = new FoundingChecker(run, this);
     }
 
     RecoveryChecker recoveries() {
@@ -125,7 +126,7 @@ final class LifecycleChecker {
         }
         group.hasUsedExcuse = true;
         run.note(() -> "excused: " + guarantee + ": " + facts);
-        run.count("excused after the loss of an unrecorded founder");
+        run.excuse(LifecycleExcuse.UNRECORDED_FOUNDER, true);
     }
 
     /** Records that a node runs a copy. */
@@ -133,8 +134,12 @@ final class LifecycleChecker {
         boolean isRunTime = host.volume().exists(directory(name).resolve("group"));
         GroupHistory group = recoveries
                 .opened(host.copy(name), id, incarnation)
+                .or(() -> isRunTime || groups.containsKey(id) || !founders.isEmpty() ? Optional.empty() : planned(name))
                 .orElseGet(() -> groups.computeIfAbsent(id, none -> new GroupHistory(name, id, isRunTime)));
         group.founders.addAll(founders);
+        if (isRunTime && group.copies.isEmpty() && isFromBackup(host, name)) {
+            data.foundedFrom(group, run.backups().firstStateOf(name));
+        }
         if (name.equals(Catalog.NAME) || name.equals(LifecycleProgram.PLAIN)) {
             if (root != null && root != group) {
                 // The id of a cluster that starts from a backup depends on that file.
@@ -166,6 +171,19 @@ final class LifecycleChecker {
         return copy;
     }
 
+    /** Returns the group of an empty node that joins the cluster of a stored plan, before any survivor has applied that. */
+    private Optional<GroupHistory> planned(String name) {
+        return groups.values().stream()
+                .filter(group -> !group.isRunTime
+                        && group.name.equals(name)
+                        && run.recovery().isRecovering())
+                .findFirst();
+    }
+
+    private static boolean isFromBackup(LifecycleHost host, String name) {
+        return text(host, directory(name).resolve("group")).contains("first-index=" + GroupEntry.FROM_BACKUP + "\n");
+    }
+
     private static Path directory(String name) {
         return name.equals(LifecycleProgram.PLAIN) ? MemoryVolume.DATA : GroupsDirectory.of(MemoryVolume.DATA, name);
     }
@@ -176,6 +194,14 @@ final class LifecycleChecker {
         Status before = copy.status;
         GroupHistory group = copy.group;
         Configuration configuration = status.configuration();
+        if (copy.isDamaged) {
+            require(
+                    status.lastIndex() >= copy.committedIndex,
+                    group,
+                    "a damaged copy starts without its entries",
+                    copy);
+            copy.isDamaged = false;
+        }
         copy.status = status;
         copy.durableIndex = Math.max(copy.durableIndex, status.durableIndex());
         if (status.configurationIndex() > 0 && status.configurationIndex() <= status.durableIndex()) {
@@ -214,6 +240,7 @@ final class LifecycleChecker {
         if (status.isLeader() && !(before.isLeader() && before.term() == status.term())) {
             run.note(() -> copy + " leads in term " + status.term() + " with " + status.lastIndex() + " entries");
             run.count(LifecycleSituation.ELECTION, true);
+            founders.elected(copy, before);
             run.elected(copy);
         }
     }
@@ -227,7 +254,11 @@ final class LifecycleChecker {
             catalogLogs.put(logId, catalogLogAt(copy.host));
             run.note(() -> copy + " knows log number " + group.logs.size() + ", with the id " + logId);
             require(group.logs.size() == 1 || group.mayHaveSecondLog, group, "a group is founded twice", copy);
-            run.count(LifecycleSituation.SECOND_LOG, group.logs.size() > 1);
+            run.excuse(
+                    group.founders.size() == 1
+                            ? LifecycleExcuse.SOLE_FOUNDER_NOT_CALLED
+                            : LifecycleExcuse.FOUNDERS_OUT_OF_REACH,
+                    group.logs.size() > 1);
         }
     }
 
@@ -260,6 +291,10 @@ final class LifecycleChecker {
             run.note(() -> copy + " is lost before a majority of the others has recorded it");
             run.count(LifecycleSituation.FOUNDER_WIPED_BEFORE_IT_WAS_RECORDED, true);
             group.hasUnrecordedLoss = true;
+            group.proposedLogs.removeIf(id -> !group.logs.contains(id)
+                    && group.copies.stream()
+                            .noneMatch(other -> other.isKept()
+                                    && other.status.configuration().logId() == id));
             if (copy.logId != 0 && copy.logId != group.firstLog()) {
                 group.laterLogsWithUnrecordedLoss.add(copy.logId);
             }
@@ -271,13 +306,18 @@ final class LifecycleChecker {
     /** Checks a copy that its node has deleted. */
     private void gone(GroupCopy copy) {
         GroupHistory group = copy.group;
-        copy.state = GroupCopy.State.GIVEN_UP;
         copy.node = null;
         copy.host.remove(copy);
+        if (copy.host.isDamaged() && !isOnDisk(copy)) {
+            wiped(copy);
+            return;
+        }
+        copy.state = GroupCopy.State.GIVEN_UP;
+        recoveries.givenUp(copy);
+        copy.host.trash().add(copy);
         run.note(() -> copy + " is given up");
         run.count(LifecycleSituation.COPY_GIVEN_UP, true);
-        SafetyChecker.require(
-                copy.host.volume().wasEverFull() || isOnDisk(copy), "a copy is destroyed at once: " + copy);
+        requireTrash(copy.host);
         long acknowledgedIndex = group.log(group.firstLog()).acknowledgedIndex;
         if (group.isDeleted || acknowledgedIndex == 0 || !group.isOfFirstLog(copy)) {
             return;
@@ -289,6 +329,16 @@ final class LifecycleChecker {
         require(hasOther, group, "the last copy of a live group is given up", copy);
     }
 
+    /** Checks that a disk still has the copies that its node has given up. A run is shorter than the day for which it keeps them. */
+    void requireTrash(LifecycleHost host) {
+        for (GroupCopy copy : host.trash()) {
+            if (!isOnDisk(copy)) {
+                SafetyChecker.require(host.volume().wasEverFull(), "a copy is destroyed too early: " + copy);
+                run.excuse(LifecycleExcuse.TRASH_ON_FULL_DISK, true);
+            }
+        }
+    }
+
     /** Returns whether a disk still has a copy, wherever its directory is. */
     private static boolean isOnDisk(GroupCopy copy) {
         return copy.host.volume().tree(MemoryVolume.DATA).stream()
@@ -296,10 +346,14 @@ final class LifecycleChecker {
     }
 
     private static boolean isIdentityOf(GroupCopy copy, Path file) {
+        return text(copy.host, file).contains("=" + copy.incarnation);
+    }
+
+    private static String text(LifecycleHost host, Path file) {
         try {
-            return new String(copy.host.volume().bytes(file), StandardCharsets.UTF_8).contains("=" + copy.incarnation);
+            return new String(host.volume().bytes(file), StandardCharsets.UTF_8);
         } catch (NoSuchFileException gone) {
-            return false;
+            return "";
         }
     }
 
@@ -321,6 +375,7 @@ final class LifecycleChecker {
 
     /** Called once a second. */
     void tick() {
+        founders.tick();
         for (LifecycleHost host : run.hosts()) {
             for (GroupCopy copy : List.copyOf(host.copies())) {
                 if (copy.isKept() && !copy.runs() && !isInPlace(copy)) {
@@ -369,11 +424,9 @@ final class LifecycleChecker {
         boolean hasSuccessor = hasSuccessor(copy);
         boolean isDeleteDone = group.isDeleteDone;
         boolean mayNotKnow = mayNotKnowOfDelete(copy);
-        boolean mustHalt = mustHalt(copy);
         return applied -> {
-            require(!mustHalt, group, "a founder serves alone after a member has called it wiped", copy);
             if (mayNotKnow && (isDeleteDone || hasSuccessor)) {
-                run.count("excused at a removed node that reaches no member");
+                run.excuse(LifecycleExcuse.REMOVED_NODE_OUT_OF_REACH, true);
             } else {
                 require(
                         !isDeleteDone || !group.isDeleteDone,
@@ -416,15 +469,11 @@ final class LifecycleChecker {
 
     /** Returns whether the catalog has forgotten the name of a fixed group, because its nodes were removed from the cluster. */
     private boolean hasLeftWithName(GroupHistory fixed, GroupHistory created) {
-        return !fixed.isRunTime
-                && !created.hadFixedRival
-                && fixed.copies.stream().anyMatch(copy -> everRemoved.contains(copy.id()));
-    }
-
-    /** Returns whether a copy is the only voter of a log that it has founded alone, although a member has called it wiped. */
-    boolean mustHalt(GroupCopy copy) {
-        long agoNanos = copy.host.program().calledWipedAgoNanos(copy);
-        return agoNanos > HALTING_NANOS && copy.isSoleFounder();
+        return run.excuse(
+                LifecycleExcuse.NAME_OF_REMOVED_FIXED_GROUP,
+                !fixed.isRunTime
+                        && !created.hadFixedRival
+                        && fixed.copies.stream().anyMatch(copy -> everRemoved.contains(copy.id())));
     }
 
     /** Returns whether the catalog has stopped waiting for a member of a deleted group, and this node cannot have learned of it. */

@@ -54,6 +54,31 @@ final class LifecycleClient {
         return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"replicas\":" + replicas + "}");
     }
 
+    /** Creates a group from a backup, on up to three nodes. It names no target, so it is sent only once. */
+    boolean create(String name, byte[] backup) {
+        List<String> on =
+                run.checker().nodes().stream().limit(3).map(NodeId::value).toList();
+        NodeId node = NodeId.of(random.oneOf(on));
+        String path = "/api/v1/restore/" + name + "?kind=" + LifecycleProgram.KIND + "&on=" + String.join(",", on);
+        CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
+        CatalogChecker catalogs = run.checker().catalogs();
+        run.nemesis().aimAt(run.host(node));
+        run.http()
+                .send(
+                        SELF,
+                        node,
+                        new SimHttp.Message(
+                                "POST", path, Headers.of("Content-Type", "application/octet-stream"), backup),
+                        // The node deletes a group that it cannot start, or that an earlier request has abandoned.
+                        () -> List.of("PUT", "DELETE")
+                                .forEach(method -> catalogs.executes(run.host(node), method, name, null)),
+                        result::complete);
+        run.threads().await(result::isDone, 4 * TIMEOUT_NANOS);
+        SimHttp.Reply reply = result.getNow(SimHttp.Reply.TIMEOUT);
+        run.note(() -> node + " responds to " + path + ": " + reply.status() + " " + reply.text());
+        return reply.isOk();
+    }
+
     /** Returns the cluster as some node sees it; empty if none responds. */
     Optional<OverviewResponse> overview() {
         return Optional.of(repeat(new Request("GET", OverviewResponse.PATH, "", "", null), this::anyNode))
@@ -144,7 +169,7 @@ final class LifecycleClient {
     /** Asks a survivor once to plan and stage a recovery. */
     SimHttp.Reply recover(NodeId node, Collection<String> lost) {
         lost.forEach(id -> run.checker().voters().calledLost(NodeId.of(id)));
-        String body = "{\"lost\":[\"" + String.join("\",\"", lost) + "\"],\"confirm\":true}";
+        String body = "{\"lost\":" + lost.stream().map(id -> '"' + id + '"').toList() + ",\"confirm\":true}";
         CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
         run.nemesis().aimAt(run.host(node));
         send(new Request("POST", "/api/v1/recover", body, "", null), node, result);

@@ -43,7 +43,6 @@ final class LifecycleDoctor {
     private final LifecycleChecker checker;
     private final LifecycleOperator operator;
     private final Set<NodeId> replaced = new HashSet<>();
-    private final Set<NodeId> restarted = new HashSet<>();
 
     LifecycleDoctor(LifecycleRun run) {
         this.run = run;
@@ -57,7 +56,7 @@ final class LifecycleDoctor {
         for (int steady = 0; steady < STEADY_ROUNDS; ) {
             run.threads().sleep(SECOND);
             if (checker.root() != null && isBeyondRepair(checker.root())) {
-                run.count(LifecycleSituation.MAJORITY_LOST, true);
+                run.excuse(LifecycleExcuse.MAJORITY_LOST, true);
                 return false;
             }
             String difference = checker.root() == null ? "no node has started" : difference();
@@ -66,7 +65,7 @@ final class LifecycleDoctor {
                 SafetyChecker.require(
                         checker.root() != null && checker.root().hasUnrecordedLoss,
                         "the cluster does not come to rest: " + difference);
-                run.count("excused after the loss of an unrecorded founder");
+                run.excuse(LifecycleExcuse.UNRECORDED_FOUNDER, true);
                 return false;
             }
             if (!difference.isEmpty() && checker.root() != null) {
@@ -122,17 +121,13 @@ final class LifecycleDoctor {
                     || root.copyAt(host.id())
                             .filter(copy -> !root.isOfFirstLog(copy))
                             .isPresent()
-                    || (!host.refusal().isEmpty() && !host.refusal().startsWith("--join") && host.wasCalledWiped());
+                    || host.isCondemned()
+                    || (host.refusesDamage() && host.uptimeNanos() > 5 * SECOND);
             if (host.isInstalled() && isRefused) {
                 advise("retire " + host.id());
                 host.retire();
-            } else if (host.isListening()
-                    && host.hasExcuse()
-                    && !host.copies().stream().allMatch(GroupCopy::runs)
-                    && restarted.add(host.id())) {
-                // A node tries only once to open the data of a group.
-                advise("restart " + host.id());
-                host.stop(0);
+            } else {
+                host.restartIfIncomplete();
             }
         }
         Catalog.State catalog = checker.catalogs().latest();
@@ -229,7 +224,9 @@ final class LifecycleDoctor {
 
     private void repairEntry(GroupEntry entry) {
         GroupHistory group = operator.history(entry);
-        if (isBeyondRepair(group)) {
+        boolean lacksBackup = entry.firstIndex() == GroupEntry.FROM_BACKUP
+                && group.copies.stream().noneMatch(copy -> copy.isKept() && copy.status.lastIndex() > 0);
+        if (isBeyondRepair(group) || lacksBackup) {
             advise("delete " + group);
             operator.client().delete(entry.name());
             return;
@@ -275,6 +272,8 @@ final class LifecycleDoctor {
                                 && entry.members().has(node.value()))
                         .isEmpty())
                 .map(copy -> copy.group.name)
+                .filter(name -> !run.excuse(
+                        LifecycleExcuse.GROUP_FILE_MISSING, run.host(node).lacksGroupFile(name)))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,25 @@ class LifecycleFaultsTest {
 
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
+
+    private static final List<Long> FAILED_ONCE = List.of(
+            469L,
+            575L,
+            582L,
+            972L,
+            974L,
+            2062L,
+            33_000_342L,
+            33_002_522L,
+            33_002_932L,
+            33_003_153L,
+            33_003_497L,
+            33_003_783L,
+            33_003_937L,
+            33_006_983L,
+            33_007_397L,
+            33_009_398L,
+            33_009_899L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 
@@ -70,16 +90,21 @@ class LifecycleFaultsTest {
         }
     }
 
-    /** A change of the code gives a seed another run, so each of these faults also has a test in {@code RecoverTest}. */
+    /** A change of the code gives a seed another run, so each fault of the product also has a scripted test. */
     @Test
     @Tag("long")
     void seeds_that_failed_once_do_not_fail_again() {
         LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
 
-        for (long seed : List.of(469L, 582L)) {
+        for (long seed : FAILED_ONCE) {
             LifecycleSeedRunner.Result result = runner.run(seed, REPORTED_EVENTS);
             assertThat(result.violation()).as(result::report).isEmpty();
         }
+    }
+
+    @Test
+    void the_document_lists_every_excuse() {
+        assertThat(Path.of("../.github/docs/simulation.md")).content().contains(names("| `", LifecycleExcuse.values()));
     }
 
     private static List<String> names(String prefix, Object[] kinds) {

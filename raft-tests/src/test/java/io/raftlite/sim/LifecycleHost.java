@@ -2,7 +2,6 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
-import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.http.Links;
@@ -12,16 +11,21 @@ import io.raftlite.node.storage.MemoryVolume;
 import io.undertow.server.HttpHandler;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** A machine of a {@link LifecycleRun}, with a service manager that restarts its {@link LifecycleProgram}. */
 final class LifecycleHost implements SimMachine {
     private static final long MICRO = 1_000;
+    private static final Pattern CHECKED_FILES = Pattern.compile(
+            "/data(/shared-log|/groups/\\w+)?/(identity|group|needs-shared-log-.*|wal-.*\\.log|snapshot-.*\\.snap)");
 
     private final NodeId id;
     private final LifecycleRun run;
@@ -32,6 +36,9 @@ final class LifecycleHost implements SimMachine {
     private final Map<String, GroupCopy> copies = new TreeMap<>();
 
     private final Map<String, Long> lateUntilNanos = new TreeMap<>();
+
+    /** The copies that it has given up on this disk. */
+    private final List<GroupCopy> trash = new ArrayList<>();
 
     private MemoryVolume volume;
     private SimJvm jvm;
@@ -47,7 +54,9 @@ final class LifecycleHost implements SimMachine {
     private boolean isLost;
     private boolean hasReturned;
     private boolean isOff;
-    private boolean wasCalledWiped;
+    private boolean isDamaged;
+    private long startedNanos;
+    private long listeningSinceNanos;
     private long downUntilNanos;
     private long pausedUntilNanos;
     private long stalledUntilNanos;
@@ -91,8 +100,11 @@ final class LifecycleHost implements SimMachine {
         return refusal;
     }
 
-    boolean wasCalledWiped() {
-        return wasCalledWiped;
+    /** Returns whether this node has had another disk with data. */
+    private boolean hasReplacedDisk() {
+        return run.checker().groups().stream()
+                .flatMap(group -> group.copies.stream())
+                .anyMatch(copy -> copy.host == this && copy.isDestroyed());
     }
 
     private void start() {
@@ -105,6 +117,7 @@ final class LifecycleHost implements SimMachine {
         jvm = own;
         program = started;
         isOff = false;
+        startedNanos = now();
         volume.shortages(run.hasFaults() ? run.settings().shortages() : 0);
         run.count(
                 LifecycleSituation.REMOVED_NODE_STARTED,
@@ -132,42 +145,73 @@ final class LifecycleHost implements SimMachine {
         }
         boolean isOfContact = contact != null && refusal.startsWith("--join");
         SafetyChecker.require(
-                isOfContact || hasExcuse(), "a node refuses to start on its intact disk: " + id + ": " + refusal);
+                isOfContact || mayRefuse(), "a node refuses to start on its intact disk: " + id + ": " + refusal);
         if (isOfContact) {
             contact = run.operator().anyNodeBut(id);
         }
         end(false);
-        startIn(random.between(SECOND / 2, wasCalledWiped ? 20 * SECOND : 3 * SECOND));
+        startIn(random.between(SECOND / 2, isCondemned() ? 20 * SECOND : 3 * SECOND));
     }
 
-    /** Returns whether this node has started from the backup of a cluster that the others have recovered, and has no entry. */
+    /** Returns whether this node has started from the backup of a cluster that the others recover or have recovered, and has no entry. */
     private boolean hasOnlyInitialBackup() {
         GroupCopy own = copy(run.checker().root().name);
         return run.initialBackup().isPresent()
                 && own != null
-                && !own.isCurrent()
+                && (!own.isCurrent() || run.recovery().isRecovering())
                 && own.status.lastIndex() < own.status.firstIndex();
     }
 
-    /** Returns whether anything has happened that allows this node to halt, or to refuse its start. */
-    boolean hasExcuse() {
-        return volume.wasShort()
-                || volume.hasFailed()
-                || wasCalledWiped
-                || isLost
-                || copies.values().stream().anyMatch(GroupCopy::isLost)
-                || copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog());
+    /** Returns whether the node has refused to start, and only an operator can change that. */
+    boolean isCondemned() {
+        return !refusal.isEmpty()
+                && (isDamaged || volume.tree(MemoryVolume.DATA).stream().anyMatch(file -> file.endsWith("wrong-data")));
+    }
+
+    /** Returns whether the current process has lacked space or descriptors, or had an error of its disk. */
+    boolean hasDiskFault() {
+        return volume.wasShort() || volume.hasFailed();
+    }
+
+    /** Returns whether a running group may halt. A log waits for space, and neither a database nor a restore can. */
+    boolean mayHalt() {
+        return run.excuse(LifecycleExcuse.HALT_ON_FAILED_DISK, volume.hasFailed())
+                || run.excuse(
+                        LifecycleExcuse.HALT_ON_SHORT_DISK,
+                        volume.wasShort()
+                                && (run.settings().hasDatabases()
+                                        || copies.values().stream().anyMatch(copy -> copy.group.mayRewind)))
+                || run.excuse(LifecycleExcuse.HALT_ON_DAMAGED_DISK, isDamaged)
+                || run.excuse(
+                        LifecycleExcuse.HALT_OF_LOST_NODE,
+                        isLost || copies.values().stream().anyMatch(GroupCopy::isLost))
+                || run.excuse(LifecycleExcuse.HALT_ON_REPLACED_DISK, mayHaveSecondLog())
+                || run.excuse(
+                        LifecycleExcuse.UNRECORDED_FOUNDER,
+                        copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog()));
+    }
+
+    /**
+     * Returns whether this node may find that its data is not that of its cluster. It has founded a log alone or from a backup on a
+     * replaced disk, or a received database is all that it has of the first log.
+     */
+    private boolean mayHaveSecondLog() {
+        boolean foundsAlone = run.initialBackup().isPresent()
+                || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
+        return (contact == null && foundsAlone && hasReplacedDisk())
+                || (run.settings().hasDatabases()
+                        && copies.values().stream().anyMatch(copy -> copy.group.logs.size() > 1));
+    }
+
+    /** Returns whether a start, or work beside the log, may fail. */
+    private boolean mayRefuse() {
+        return volume.wasShort() || mayHalt();
     }
 
     @Override
     public boolean explains(String line, Throwable cause) {
-        // A wiped member that has started from a backup again halts when its own call is refused.
-        wasCalledWiped |= line.contains("with another disk, so the backup in --restore is outdated");
-        // A received database may be all that a node has of the first log. It halts instead of splicing the second one.
-        wasCalledWiped |= line.contains("has another command at index")
-                && copies.values().stream().anyMatch(copy -> copy.group.logs.size() > 1);
         // A backup fails if its leader is lost.
-        return hasExcuse() || (cause instanceof RaftException && line.startsWith("cannot send a response"));
+        return (cause instanceof RaftException && line.startsWith("cannot send a response")) || mayRefuse();
     }
 
     /** Restarts the process a while after one of its groups has halted. */
@@ -236,15 +280,45 @@ final class LifecycleHost implements SimMachine {
     void wipe(long downNanos) {
         end(false);
         note(() -> "loses its disk");
+        run.checker().requireTrash(this);
         copies.values().forEach(run.checker()::wiped);
         copies.clear();
-        wasCalledWiped = false;
+        trash.clear();
+        isDamaged = false;
         isLost = false;
         hasReturned = false;
         replaceLostContact();
         refusal = "";
         volume = new MemoryVolume(random.next(), this::syncing);
         startIn(downNanos);
+    }
+
+    /** Ends the process, and then cuts, empties or deletes a file of its data. Returns whether there was one. */
+    boolean damage() {
+        end(random.happens(0.5));
+        // A missing file of another kind cannot be detected; see disk-format.md.
+        List<Path> files = volume.tree(MemoryVolume.DATA).stream()
+                .filter(file -> CHECKED_FILES.matcher(file.toString()).matches())
+                .toList();
+        if (!files.isEmpty()) {
+            Path file = random.oneOf(files);
+            long keptBytes = random.oneOf(List.of(-1L, 0L, random.between(1, 600), random.between(1, 2_000)));
+            note(() -> "keeps " + keptBytes + " bytes of " + file);
+            volume.damage(file, keptBytes);
+            isDamaged = true;
+            copies.values().forEach(copy -> copy.isDamaged = true);
+        }
+        startIn(random.between(0, SECOND));
+        return !files.isEmpty();
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /** Returns whether the node does not run all that its damaged disk had. */
+    boolean refusesDamage() {
+        return isDamaged && !(isListening() && copies.values().stream().allMatch(GroupCopy::runs));
     }
 
     /** Lost nodes that come back with their majority are another cluster, which a new node would join. */
@@ -265,6 +339,43 @@ final class LifecycleHost implements SimMachine {
         end(true);
         isInstalled = false;
         isLost = true;
+        hasReturned = false;
+    }
+
+    /** Starts a lost machine that the cluster has not given up yet. */
+    void returnAsMember() {
+        isLost = false;
+        isInstalled = true;
+        startIn(0);
+    }
+
+    /** Returns whether the current process was running at a time. */
+    boolean hasRunSince(long nanos) {
+        return startedNanos <= nanos;
+    }
+
+    /** Returns for how long the current process has run. */
+    long uptimeNanos() {
+        return now() - startedNanos;
+    }
+
+    long listeningSinceNanos() {
+        return listeningSinceNanos;
+    }
+
+    List<GroupCopy> trash() {
+        return trash;
+    }
+
+    /** Returns whether damage has taken the file that marks a directory as that of a run-time group. */
+    boolean lacksGroupFile(String group) {
+        return isDamaged
+                && !volume.exists(
+                        MemoryVolume.DATA.resolve("groups").resolve(group).resolve("group"));
+    }
+
+    boolean hasReturned() {
+        return hasReturned;
     }
 
     boolean isLost() {
@@ -304,9 +415,9 @@ final class LifecycleHost implements SimMachine {
         comeBack();
     }
 
-    /** Restarts a node that does not run all its groups after a fault of its disk, because it tries only once to open their data. */
+    /** Restarts a process that does not run all its groups after a fault of its disk, because it tries only once to open their data. */
     void restartIfIncomplete() {
-        if (isAwake() && hasExcuse() && !copies.values().stream().allMatch(GroupCopy::runs)) {
+        if (isAwake() && hasDiskFault() && !copies.values().stream().allMatch(GroupCopy::runs)) {
             stop(0);
         }
     }
@@ -382,6 +493,7 @@ final class LifecycleHost implements SimMachine {
 
     void pause(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, now() + nanos);
+        run.reachability().disturb(id, nanos);
     }
 
     void stallDisk(long nanos) {
@@ -411,26 +523,9 @@ final class LifecycleHost implements SimMachine {
     }
 
     void listen(HttpHandler port) {
-        handler = SimJvm.current().hasEnded() ? handler : port;
-    }
-
-    /** Notices the call of a member that knows another disk of this node. */
-    void called(Handshake receiver, Handshake sender) {
-        boolean isOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != receiver.incarnation();
-        if (isOtherDisk && !isLost && !SimJvm.current().hasEnded()) {
-            run.count(LifecycleSituation.NODE_CALLED_WIPED, !wasCalledWiped);
-            run.count(
-                    LifecycleSituation.SOLE_FOUNDER_CALLED_WIPED,
-                    !wasCalledWiped
-                            && copies.values().stream().anyMatch(copy -> copy.logId != 0 && copy.isSoleFounder()));
-            wasCalledWiped = true;
-            // A majority that was founded again keeps running, also if an operator later leaves it one voter.
-            boolean hasOtherVoters = copies.values().stream()
-                    .anyMatch(copy -> copy.incarnation == receiver.incarnation()
-                            && copy.status.configuration().voters().size() > 1);
-            if (!hasOtherVoters) {
-                program.calledWiped(receiver.incarnation());
-            }
+        if (!SimJvm.current().hasEnded()) {
+            handler = port;
+            listeningSinceNanos = now();
         }
     }
 

@@ -264,6 +264,7 @@ final class LifecycleNemesis {
     private void cut(NodeId from, NodeId to, long nanos) {
         cutUntilNanos.merge(List.of(from, to), now() + nanos, Math::max);
         run.network().cut(from, to);
+        run.reachability().disturb(from, to, nanos);
         undo(nanos, () -> {
             if (cutUntilNanos.remove(List.of(from, to), now())) {
                 run.network().heal(from, to);
@@ -280,6 +281,7 @@ final class LifecycleNemesis {
                 LifecycleHost acceptor = isInbound ? host : other;
                 opener.note(() -> "can open no connections to " + acceptor.id());
                 run.sockets().block(opener.id(), acceptor.id(), random.happens(0.5));
+                run.reachability().disturb(opener.id(), acceptor.id(), nanos);
                 reset(opener, acceptor);
                 undo(nanos, () -> run.sockets().unblock(opener.id(), acceptor.id()));
             }
@@ -287,6 +289,12 @@ final class LifecycleNemesis {
     }
 
     private void reset(LifecycleHost opener, LifecycleHost acceptor) {
+        // The connection ends only after some more bytes.
+        run.reachability()
+                .disturb(
+                        opener.id(),
+                        acceptor.id(),
+                        2 * run.settings().electionTimeout().toNanos());
         for (SimSocket socket : run.sockets().opened(opener.id(), acceptor.id())) {
             (random.happens(0.5) ? socket : socket.peer()).resetAfter(random.between(0, 200), random.happens(0.3));
         }
@@ -295,6 +303,7 @@ final class LifecycleNemesis {
     private void slowNetwork(long nanos) {
         Faults baseline = run.settings().baseline();
         slowUntilNanos = Math.max(slowUntilNanos, now() + nanos);
+        run.hosts().forEach(host -> run.reachability().disturb(host.id(), nanos));
         run.network()
                 .faults(baseline.withDelay(Duration.ofMillis(5), Duration.ofMillis(random.between(10, 250)))
                         .withNetwork(0.02, 0, 0));

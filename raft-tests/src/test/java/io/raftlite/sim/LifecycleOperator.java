@@ -34,6 +34,8 @@ final class LifecycleOperator {
         REPLACE_NODE,
         /** Wipes a disk, and starts the node with its usual flags. */
         WIPE,
+        /** Cuts, empties or deletes a file of a stopped node, and wipes its disk if it then refuses its data. */
+        DAMAGE_FILE,
         /** Removes one or two nodes, wipes them, and adds them again. */
         REINSTALL_NODE;
 
@@ -96,6 +98,7 @@ final class LifecycleOperator {
                     case REMOVE_NODE -> checker.nodes().size() > 2 && remove(victim());
                     case REPLACE_NODE -> replace(victim());
                     case WIPE -> wipeAny();
+                    case DAMAGE_FILE -> damage(run.host(random.oneOf(installed())));
                     case REINSTALL_NODE -> reinstall();
                 };
         if (isDone) {
@@ -302,14 +305,57 @@ final class LifecycleOperator {
         return (!isNew || random.happens(0.03)) && wipe(run.host(node));
     }
 
+    /** Wipes enough founders for a second log. The other nodes have time to call them, and are then out of reach. Blocks. */
+    void wipeFounders() {
+        List<NodeId> founders = new ArrayList<>(installed());
+        founders.removeIf(node -> run.host(node).contact() != null);
+        int quorum = run.settings().founders() / 2 + 1;
+        if (checker.root() == null || founders.size() < quorum) {
+            return;
+        }
+        if (checker.nodes().size() <= quorum && addNode().isPresent()) {
+            run.threads().sleep(random.between(0, 5 * SECOND));
+        }
+        while (founders.size() > quorum) {
+            founders.remove(random.oneOf(founders));
+        }
+        run.count(LifecycleSituation.FOUNDERS_WIPED, true);
+        run.count(
+                LifecycleSituation.FOUNDERS_WIPED_AFTER_A_RECOVERY,
+                run.recovery().hasEnded());
+        founders.forEach(node -> wipeNow(run.host(node)));
+        run.threads().sleep(random.between(0, 40 * SECOND));
+        long nanos = random.between(5 * SECOND, 25 * SECOND);
+        for (NodeId node : installed()) {
+            if (!founders.contains(node)) {
+                run.nemesis().detach(run.host(node), nanos);
+            }
+        }
+        run.threads().sleep(nanos);
+    }
+
+    private boolean damage(LifecycleHost host) {
+        if (run.hosts().stream().anyMatch(LifecycleHost::refusesDamage) || !mayWipe(host) || !host.damage()) {
+            return false;
+        }
+        run.threads().sleep(random.between(2 * SECOND, 8 * SECOND));
+        run.count(LifecycleSituation.DAMAGE_TOLERATED, host.isDamaged() && !host.refusesDamage());
+        run.count(LifecycleSituation.DAMAGE_REFUSED, host.refusesDamage() && wipe(host));
+        return true;
+    }
+
     private boolean wipe(LifecycleHost host) {
         if (!run.hasFaults() || !host.isInstalled() || !mayWipe(host)) {
             return false;
         }
+        wipeNow(host);
+        return true;
+    }
+
+    private void wipeNow(LifecycleHost host) {
         wipedNanos.put(host.id(), run.eventQueue().now());
         run.count(LifecycleSituation.DISK_WIPED, true);
         host.wipe(random.between(0, random.happens(0.5) ? SECOND : 10 * SECOND));
-        return true;
     }
 
     /** Mostly keeps a majority of each group, because only a recovery could follow. */
@@ -320,6 +366,7 @@ final class LifecycleOperator {
         return (run.hasFaults() && run.settings().isReckless())
                 || liveGroups().stream()
                         .filter(group -> group == checker.root() || random.happens(0.7))
-                        .noneMatch(group -> group.lacksMajority(node -> !node.equals(host.id())));
+                        .noneMatch(group -> group.lacksMajority(node ->
+                                !node.equals(host.id()) && !run.host(node).refusesDamage()));
     }
 }

@@ -37,9 +37,6 @@ final class LifecycleProgram {
     /** The latest state machine of each name. */
     private final Map<String, NumberList> machines = new HashMap<>();
 
-    /** For each incarnation that a member has called wiped, the time of the first such call. */
-    private final Map<Long, Long> calledWipedNanos = new HashMap<>();
-
     private final Set<RaftNode> halted = new HashSet<>();
     private Map<String, RaftNode> groups = Map.of();
     private NodeInternals internals;
@@ -167,14 +164,8 @@ final class LifecycleProgram {
         closer.run();
     }
 
-    void calledWiped(long incarnation) {
-        calledWipedNanos.putIfAbsent(incarnation, run.eventQueue().now());
-    }
-
-    /** Returns how long ago a member has first called a copy wiped; negative if none has. */
-    long calledWipedAgoNanos(GroupCopy copy) {
-        long now = run.eventQueue().now();
-        return now - calledWipedNanos.getOrDefault(copy.incarnation, now + 1);
+    boolean isClosing() {
+        return isClosing;
     }
 
     /** Returns the catalog as far as this process has applied it; null if it has none. */
@@ -226,6 +217,7 @@ final class LifecycleProgram {
                                 .map(Member::id)
                                 .toList());
         copy.node = node;
+        copy.runsSinceNanos = run.eventQueue().now();
         copy.machine = machines.get(name);
         return copy;
     }
@@ -233,7 +225,7 @@ final class LifecycleProgram {
     private void observeHalt(RaftNode node) {
         NodeInternals.haltCause(node).filter(cause -> halted.add(node)).ifPresent(cause -> {
             run.count(LifecycleSituation.HALT, true);
-            if (!host.hasExcuse()) {
+            if (!host.mayHalt()) {
                 throw new SimulationException("a group halts without a fault: " + host.id() + ": " + cause, cause);
             }
             host.halted();

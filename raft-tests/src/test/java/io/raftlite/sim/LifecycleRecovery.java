@@ -10,6 +10,7 @@ import io.raftlite.node.cli.OfflineRecovery;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * Loses the majority of a {@link LifecycleRun} for good, and recovers the cluster as the manual says. The faults go on meanwhile; the
- * other operators wait.
+ * other operators wait. Some lost nodes come back, before or after the survivors' restart.
  */
 final class LifecycleRecovery {
     enum Operation {
@@ -46,6 +47,14 @@ final class LifecycleRecovery {
     /** The survivors that a plan has told to restart. */
     private final Set<NodeId> staged = new TreeSet<>();
 
+    /** The new cluster id of each group that the last plan recovers, by name. */
+    private final Map<String, String> planned = new TreeMap<>();
+
+    /** The nodes that this disaster has taken, and no earlier one. */
+    private List<LifecycleHost> justLost = List.of();
+
+    private long endedNanos = -1;
+    private boolean wasRepeated;
     private boolean hasBegun;
     private boolean isRecovering;
 
@@ -68,7 +77,17 @@ final class LifecycleRecovery {
 
     /** Returns whether the cluster was recovered. */
     boolean hasEnded() {
-        return !hasBegun && !survivors.isEmpty();
+        return !hasBegun && endedNanos >= 0;
+    }
+
+    /** Returns when the last recovery has ended; negative if none has. */
+    long endedNanos() {
+        return endedNanos;
+    }
+
+    /** Returns whether the operator has asked for another plan since lost nodes came back. */
+    boolean wasRepeated() {
+        return wasRepeated;
     }
 
     /** Runs the whole disaster, as soon as the cluster is fit for it; blocks. */
@@ -80,6 +99,8 @@ final class LifecycleRecovery {
             return;
         }
         hasBegun = true;
+        survivors.clear();
+        calledLost.clear();
         Optional<NodeId> standby = run.standby().filter(node -> random.happens(0.7));
         boolean missesMove = standby.isEmpty() && !run.settings().isPlain() && random.happens(0.3);
         standby.ifPresentOrElse(survivors::add, () -> chooseSurvivors(missesMove));
@@ -93,12 +114,17 @@ final class LifecycleRecovery {
             isRecovering = true;
             loseOthers();
             if (operation == Operation.RECOVER) {
+                if (random.happens(0.6)) {
+                    returnBeforeRestart();
+                }
                 recoverOnline();
             } else {
                 recoverOffline();
             }
             awaitWrites(operation);
             run.count("operation " + operation);
+            run.count(LifecycleSituation.SECOND_RECOVERY, endedNanos >= 0);
+            endedNanos = run.eventQueue().now();
             run.count(LifecycleSituation.STANDBY_RECOVERED, standby.isPresent());
         }
         isRecovering = false;
@@ -112,6 +138,7 @@ final class LifecycleRecovery {
             return List.of();
         }
         return RecoveryChecker.survivingMembers(root).stream()
+                .filter(copy -> copy.isCurrent() && !copy.host.isDamaged())
                 .map(GroupCopy::id)
                 .sorted()
                 .toList();
@@ -132,7 +159,8 @@ final class LifecycleRecovery {
                 ? 3
                 : missesMove ? 2 : random.happens(0.15) ? half + 1 : random.between(1, Math.max(1, half));
         while (survivors.size() < count && candidates.size() > 1) {
-            NodeId node = random.oneOf(candidates);
+            // The first nodes are the founders.
+            NodeId node = run.settings().disasters().wipesFounders() ? candidates.get(0) : random.oneOf(candidates);
             candidates.remove(node);
             survivors.add(node);
             if (hasLearners && survivors.size() > 1) {
@@ -189,11 +217,13 @@ final class LifecycleRecovery {
     private void loseOthers() {
         run.note(() -> "all nodes are lost but " + survivors);
         List<LifecycleHost> lost = run.hosts().stream()
-                .filter(host -> host.isInstalled() && !survivors.contains(host.id()))
+                .filter(host -> (host.isInstalled() || host.isLost()) && !survivors.contains(host.id()))
                 .toList();
+        justLost = lost.stream().filter(host -> !host.isLost()).toList();
         lost.forEach(LifecycleHost::lose);
         lost.forEach(host -> calledLost.add(host.id().value()));
         lost.forEach(host -> checker.voters().calledLost(host.id()));
+        checker.recoveries().forgetPlans();
         checker.recoveries().lost(survivors);
         for (LifecycleHost host : lost) {
             if (random.happens(0.5)) {
@@ -201,6 +231,57 @@ final class LifecycleRecovery {
             }
         }
         run.threads().sleep(random.between(0, 5 * SECOND));
+    }
+
+    /** Has a plan stored, and brings some or all lost nodes back before a survivor has applied it. Some survivors restart then. */
+    private void returnBeforeRestart() {
+        boolean isComplete = false;
+        for (int tries = 0; tries < 4 && !isComplete; tries++) {
+            run.threads().sleep(random.between(0, 2 * SECOND));
+            isComplete = requestRecovery();
+        }
+        boolean isStored = isComplete && !planned.isEmpty();
+        boolean areAllBack = random.happens(0.5);
+        List<LifecycleHost> back = justLost.stream()
+                .filter(host -> !host.isDamaged() && (areAllBack || random.happens(0.6)))
+                .toList();
+        if (!isStored || back.isEmpty() || survivors.stream().anyMatch(this::mayHaveApplied)) {
+            return;
+        }
+        run.note(() -> back.stream().map(LifecycleHost::id).toList() + " are back");
+        run.count(LifecycleSituation.LOST_NODE_RETURNED_BEFORE_THE_RESTART, true);
+        List<LifecycleHost> waiting = shuffledSurvivors();
+        for (LifecycleHost host : back) {
+            survivors.add(host.id());
+            calledLost.remove(host.id().value());
+            host.returnAsMember();
+        }
+        wasRepeated = false;
+        checker.recoveries().returned(back, survivors, planned);
+        for (long rounds = random.between(0, 8); rounds > 0; rounds--) {
+            run.threads().sleep(run.settings().electionTimeout().toNanos());
+            workload.runningCopies().stream()
+                    .filter(copy -> copy.status.isLeader())
+                    .forEach(workload::use);
+        }
+        for (LifecycleHost host : waiting) {
+            if (random.happens(0.5)) {
+                restart(host);
+            }
+        }
+    }
+
+    /** A node that is down or starting may have applied its plan before the checker has seen that. */
+    private boolean mayHaveApplied(NodeId survivor) {
+        return run.host(survivor).copies().stream()
+                .anyMatch(copy -> !copy.runs() || planned.containsValue(copy.cluster));
+    }
+
+    private void restart(LifecycleHost host) {
+        host.hold();
+        run.threads().await(() -> host.jvm() == null, TIMEOUT_NANOS);
+        host.release();
+        pause();
     }
 
     /** Starts a lost node with its old data, once the groups that have it as a member have given it up. */
@@ -237,10 +318,7 @@ final class LifecycleRecovery {
         while (!staged.isEmpty()) {
             LifecycleHost host = run.host(random.oneOf(survivors));
             if (staged.remove(host.id()) || random.happens(0.2)) {
-                host.hold();
-                run.threads().await(() -> host.jvm() == null, TIMEOUT_NANOS);
-                host.release();
-                pause();
+                restart(host);
                 if (run.hasFaults() && random.happens(0.15)) {
                     isComplete = requestRecovery();
                 }
@@ -257,7 +335,10 @@ final class LifecycleRecovery {
         List<Catalog.State> catalogs = survivors.stream()
                 .flatMap(node -> Optional.ofNullable(run.host(node).program()).map(LifecycleProgram::catalog).stream())
                 .toList();
-        SimHttp.Reply reply = run.operator().client().recover(bestInformed(), calledLost);
+        wasRepeated = true;
+        planned.clear();
+        checker.recoveries().replans();
+        SimHttp.Reply reply = recover();
         // A request that has failed may have staged its plan too, if all survivors ran.
         if (reply.isOk() || (reply.status() / 100 != 4 && catalogs.size() == survivors.size())) {
             checker.recoveries()
@@ -266,14 +347,14 @@ final class LifecycleRecovery {
                             .orElseGet(() -> checker.catalogs().stateAt(0)));
         }
         if (!reply.isOk()) {
+            giveUpCondemned();
             // The survivors may know other nodes than the operator does.
             LifecycleSettings.IDS.stream()
                     .filter(id ->
                             !survivors.contains(NodeId.of(id)) && reply.text().contains(id + " does not respond"))
                     .forEach(calledLost::add);
-            calledLost.removeIf(id -> calledLost.size() > 1 && isUnknown(id, reply));
-            // Only nodes that had left the cluster are lost.
-            return !run.hasFaults() && calledLost.stream().allMatch(id -> isUnknown(id, reply));
+            calledLost.removeIf(id -> isUnknown(id, reply));
+            return !run.hasFaults() && knowsNoPlan(reply);
         }
         reply.json().getAsJsonArray("restart").forEach(node -> staged.add(NodeId.of(node.getAsString())));
         boolean isComplete = true;
@@ -281,12 +362,49 @@ final class LifecycleRecovery {
             JsonObject group = element.getAsJsonObject();
             String source = group.get("source").getAsString();
             run.count("plan " + group.get("outcome").getAsString());
-            isComplete &= !group.get("outcome").getAsString().equals("blocked");
+            isComplete &= !group.get("outcome").getAsString().equals("blocked")
+                    || hasSecondLog(group.get("group").getAsString());
+            if (group.get("outcome").getAsString().equals("recovered")) {
+                planned.put(
+                        group.get("group").getAsString(), group.get("cluster").getAsString());
+            }
             if (!source.isEmpty()) {
                 checker.recoveries().promised(group.get("group").getAsString(), NodeId.of(source));
             }
         }
+        if (isComplete && reply.json().getAsJsonArray("survivors").size() == survivors.size()) {
+            checker.recoveries().replaced(planned.values());
+        }
         return isComplete;
+    }
+
+    /** A wiped founder that is back may halt for good, so it is lost after all. */
+    private void giveUpCondemned() {
+        for (NodeId node : List.copyOf(survivors)) {
+            if (run.host(node).isCondemned() && justLost.contains(run.host(node))) {
+                survivors.remove(node);
+                staged.remove(node);
+                run.host(node).retire();
+            }
+        }
+    }
+
+    /** Only an operator can choose between two logs. */
+    private boolean hasSecondLog(String name) {
+        return checker.groups().stream().anyMatch(group -> group.name.equals(name) && group.logs.size() > 1);
+    }
+
+    /** A removed node may not know the survivor whose plan is to be withdrawn, so the others are asked too. */
+    private SimHttp.Reply recover() {
+        SimHttp.Reply reply = run.operator().client().recover(bestInformed(), calledLost);
+        for (int next = 0; next < survivors.size() && knowsNoPlan(reply); next++) {
+            reply = run.operator().client().recover(survivors.get(next), calledLost);
+        }
+        return reply;
+    }
+
+    private static boolean knowsNoPlan(SimHttp.Reply reply) {
+        return reply.text().contains("no node has stored a plan");
     }
 
     /** The client asks all survivors, and takes the plan of one that knows the others. */
@@ -346,7 +464,7 @@ final class LifecycleRecovery {
         while (operation == Operation.RECOVER_OFFLINE && !takeWrites()) {
             run.threads().sleep(SECOND);
             if (run.eventQueue().now() > deadlineNanos) {
-                run.count(LifecycleSituation.OFFLINE_RECOVERY_REPEATED_ONLINE, true);
+                run.excuse(LifecycleExcuse.OFFLINE_PLANS_DIFFER, true);
                 recoverOnline();
                 break;
             }

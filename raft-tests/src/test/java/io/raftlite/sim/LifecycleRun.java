@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +25,12 @@ final class LifecycleRun implements SimWorld {
     private static final long MAX_FAULT_EVENTS = 30_000;
 
     private static final long MAX_EVENTS = 3_000_000;
+    private static final long MINORITY_TIMEOUT_NANOS = 60 * SECOND;
+
+    /** Ends a run without a failure, because the manual promises nothing more. */
+    private static final class ClusterSplit extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
 
     private record Event(long nanos, Supplier<String> text) {}
 
@@ -33,6 +40,7 @@ final class LifecycleRun implements SimWorld {
     private final SimThreads threads =
             new SimThreads(eventQueue, () -> hosts.values().forEach(LifecycleHost::abandon));
     private final SimHttp http = new SimHttp(this);
+    private final Reachability reachability = new Reachability(this);
     private final LifecycleChecker checker = new LifecycleChecker(this);
     private final Map<String, Long> counts = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
@@ -47,6 +55,7 @@ final class LifecycleRun implements SimWorld {
     private final Lots random;
     private Optional<byte[]> initialBackup = Optional.empty();
     private boolean hasFaults = true;
+    private boolean hasDisaster;
 
     LifecycleRun(long seed) {
         this.settings = LifecycleSettings.of(seed);
@@ -70,15 +79,17 @@ final class LifecycleRun implements SimWorld {
         network.faults(settings.baseline());
         eventQueue.limit(MAX_EVENTS);
         Optional<Throwable> failure = threads.run(() -> {
-            begin();
-            settings.disasters().recovery().ifPresent(operation -> eventQueue.in(0, () -> loseMajority(operation)));
-            threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
-            endFaults();
-            while (recovery.hasBegun()) {
-                threads.sleep(SECOND);
-            }
-            checkLiveness();
-        });
+                    begin();
+                    eventQueue.in(0, this::runDisasters);
+                    threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
+                    endFaults();
+                    while (hasDisaster) {
+                        threads.sleep(SECOND);
+                    }
+                    checkLiveness();
+                    hosts.values().forEach(checker::requireTrash);
+                })
+                .filter(cause -> !(cause instanceof ClusterSplit));
         counts.put("runs", 1L);
         counts.put("events", eventQueue.executed());
         counts.put("blocked tasks", threads.blocks());
@@ -134,10 +145,20 @@ final class LifecycleRun implements SimWorld {
         install(10 * SECOND);
     }
 
-    private void loseMajority(LifecycleRecovery.Operation operation) {
-        double share = settings.disasters().recoveryAfter();
+    private void runDisasters() {
+        DisasterSettings disasters = settings.disasters();
+        double share = disasters.recoveryAfter();
         threads.await(() -> eventQueue.executed() > share * MAX_FAULT_EVENTS, (long) (share * settings.faultsNanos()));
-        recovery.execute(operation);
+        hasDisaster = hasFaults;
+        disasters.recovery().ifPresent(recovery::execute);
+        if (disasters.recovery().isPresent() && disasters.hasSecondRecovery()) {
+            threads.await(() -> !hasFaults, random.between(0, 15 * SECOND));
+            recovery.execute(random.oneOf(List.of(LifecycleRecovery.Operation.values())));
+        }
+        if (hasDisaster && disasters.wipesFounders()) {
+            operator.wipeFounders();
+        }
+        hasDisaster = false;
     }
 
     private void tick() {
@@ -163,6 +184,9 @@ final class LifecycleRun implements SimWorld {
         // A pause cannot be cut short.
         hosts.values().forEach(host -> threads.sleep(host.pausedUntilNanos() - eventQueue.now()));
         long calmNanos = eventQueue.now();
+        if (checker.root() != null && random.happens(0.25)) {
+            checkLivenessWithout(host(random.oneOf(checker.nodes())));
+        }
         LifecycleDoctor doctor = new LifecycleDoctor(this);
         if (doctor.awaitRest()) {
             count(LifecycleSituation.CLUSTER_AT_REST, true);
@@ -188,6 +212,59 @@ final class LifecycleRun implements SimWorld {
             var unused = workload.write(copy, false);
         }
         threads.sleep(SECOND);
+    }
+
+    /** Keeps a node down. Each group must take a write whose other voters are a majority, before anybody repairs anything. */
+    private void checkLivenessWithout(LifecycleHost absent) {
+        absent.hold();
+        long deadlineNanos = eventQueue.now() + MINORITY_TIMEOUT_NANOS;
+        for (GroupHistory group : operator.liveGroups()) {
+            Predicate<NodeId> serves = node -> !node.equals(absent.id())
+                    && group.copyAt(node)
+                            .filter(copy -> copy.runs() && copy.logId != 0 && group.isOfFirstLog(copy))
+                            .isPresent();
+            while (!group.name.equals(Catalog.NAME)
+                    && group.logs.size() == 1
+                    && !group.isDeleted
+                    && !group.hasUnrecordedLoss
+                    && !group.committed.voters().isEmpty()
+                    && !group.lacksMajority(serves)) {
+                NodeId voter = random.oneOf(
+                        group.committed.voters().stream().filter(serves).toList());
+                CompletableFuture<Boolean> isDone =
+                        workload.write(group.copyAt(voter).orElseThrow(), true);
+                threads.await(isDone::isDone, 15 * SECOND);
+                if (isDone.getNow(false)) {
+                    count(LifecycleSituation.WRITE_WITHOUT_ONE_NODE, true);
+                    break;
+                }
+                SafetyChecker.require(eventQueue.now() < deadlineNanos, "a majority takes no write: " + group);
+                threads.sleep(SECOND);
+            }
+        }
+        absent.release();
+    }
+
+    /** Counts an excuse once in a run if it applies, and returns whether it does. */
+    boolean excuse(LifecycleExcuse excuse, boolean applies) {
+        if (applies) {
+            counts.put("excuse " + excuse, 1L);
+        }
+        return applies;
+    }
+
+    /** Ends the run, because a survivor has recovered a group beside lost nodes that it could not ask. */
+    void endAfterSplit() {
+        excuse(LifecycleExcuse.LOST_NODES_OUT_OF_REACH, true);
+        throw new ClusterSplit();
+    }
+
+    Reachability reachability() {
+        return reachability;
+    }
+
+    LifecycleBackups backups() {
+        return backups;
     }
 
     void note(Supplier<String> text) {

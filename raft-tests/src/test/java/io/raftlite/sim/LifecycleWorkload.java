@@ -4,6 +4,7 @@ import io.raftlite.RaftException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
@@ -107,6 +108,19 @@ final class LifecycleWorkload {
             Write write = random.oneOf(recent);
             run.note(() -> copy + " gets " + write + " again");
             send(copy, write);
+        }
+    }
+
+    /** Sends the writes with a key that a group has saved in a backup to a group that has begun with that backup. */
+    void repeatInherited(GroupHistory source, NumberList.Summary state, BackupHeader backup, GroupCopy copy) {
+        Calls calls = copy.node.served().calls();
+        for (Write write : repeatable.getOrDefault(source, List.of())) {
+            if (write.origin instanceof Origin.Keyed && run.checker().data().inherits(state, backup, write.number)) {
+                run.note(() -> copy + " gets " + write + " of its backup");
+                run.count(LifecycleSituation.WRITE_OF_A_BACKUP_REPEATED, true);
+                var unused =
+                        call(copy, () -> calls.submit(NumberList.command(write.number), write.origin), applied -> {});
+            }
         }
     }
 

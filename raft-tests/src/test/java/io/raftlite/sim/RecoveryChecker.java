@@ -6,10 +6,13 @@ import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Follows the groups of a {@link LifecycleRun} through a recovery. A recovered group gets a new cluster id, and keeps its history as
@@ -25,6 +28,18 @@ final class RecoveryChecker {
     /** The groups that must take writes after the recovery, and have not shown that yet. */
     private final List<GroupHistory> awaited = new ArrayList<>();
 
+    /** The clusters of a stored plan that lost nodes have overtaken, because they are back before it was applied. */
+    private final Set<String> overtaken = new HashSet<>();
+
+    /** The copies that have come back with those nodes. */
+    private final List<GroupCopy> returned = new ArrayList<>();
+
+    /** The last index of each copy that a stored plan must cut off from the returned ones. */
+    private final Map<GroupCopy, Long> isolated = new HashMap<>();
+
+    /** Whether an operator was told that a later plan has replaced the overtaken one. */
+    private boolean isReplaced;
+
     /** The catalog as far as the survivors know it; null before the loss. */
     private Catalog.State known;
 
@@ -36,6 +51,14 @@ final class RecoveryChecker {
     /** Forgets the recovered groups, after all disks were wiped. */
     void forget() {
         recovered.clear();
+        forgetPlans();
+    }
+
+    /** Forgets the plans of an earlier disaster. */
+    void forgetPlans() {
+        overtaken.clear();
+        returned.clear();
+        isolated.clear();
     }
 
     /** Records that all nodes but the survivors are lost. */
@@ -52,6 +75,7 @@ final class RecoveryChecker {
                     .forEach(copy -> copy.state = GroupCopy.State.LOST);
             for (GroupCopy copy : group.copies) {
                 noteKept(copy);
+                copy.isSurvivor |= copy.isKept();
                 copy.lostConfigurationIndex = copy.status.configurationIndex();
             }
             group.isCutOff = group.lacksMajority(survivors::contains);
@@ -69,6 +93,68 @@ final class RecoveryChecker {
             run.count(
                     LifecycleSituation.SURVIVOR_MISSED_A_DELETE,
                     group.isDeleted && group.copies.stream().anyMatch(GroupCopy::isKept));
+        }
+    }
+
+    /**
+     * Records that lost nodes are back before any survivor has applied its plan. They are survivors from now on.
+     *
+     * @param planned the new cluster id of each group that the plan recovers, by name
+     */
+    void returned(List<LifecycleHost> hosts, List<NodeId> survivors, Map<String, String> planned) {
+        overtaken.addAll(planned.values());
+        isReplaced = false;
+        for (GroupHistory group : checker.groups()) {
+            for (GroupCopy copy : group.copies) {
+                if (copy.isKept()
+                        && planned.containsKey(group.name)
+                        && survivingMembers(group).contains(copy)) {
+                    isolated.put(copy, copy.status.lastIndex());
+                }
+            }
+        }
+        for (LifecycleHost host : hosts) {
+            host.copies().stream().filter(GroupCopy::isLost).forEach(copy -> {
+                copy.state = GroupCopy.State.KEPT;
+                returned.add(copy);
+            });
+        }
+        awaited.clear();
+        lost(survivors);
+    }
+
+    /** Records that an operator sends a request that may replace the stored plan. */
+    void replans() {
+        isolated.clear();
+    }
+
+    /** Records that all survivors have stored a plan with these clusters, and for every group. */
+    void replaced(Collection<String> clusters) {
+        overtaken.removeAll(clusters);
+        isReplaced = true;
+    }
+
+    /** Checks a survivor that applies a plan which lost nodes have overtaken. If it could not ask them, the cluster may be split. */
+    private void appliesOvertaken(GroupCopy copy) {
+        checker.require(!isReplaced, copy.group, "a survivor applies a plan that was replaced", copy);
+        List<GroupCopy> rivals = returned.stream()
+                .filter(other -> other.group == copy.group && other.isKept())
+                .toList();
+        for (GroupCopy rival : rivals) {
+            long nanos = copy.host.uptimeNanos();
+            boolean couldAsk = !rival.host.hasDiskFault()
+                    && !copy.host.hasDiskFault()
+                    && survivingMembers(copy.group).contains(rival)
+                    && hasMoreThanId(rival)
+                    && copy.status.configuration().contains(rival.id())
+                    && rival.runs()
+                    && run.eventQueue().now() - rival.runsSinceNanos > nanos
+                    && run.reachability().servingNanos(copy.host, rival.host) > nanos
+                    && !run.recovery().wasRepeated();
+            checker.require(!couldAsk, copy.group, "a survivor applies its plan beside a lost node that is back", copy);
+        }
+        if (!rivals.isEmpty()) {
+            run.endAfterSplit();
         }
     }
 
@@ -98,6 +184,18 @@ final class RecoveryChecker {
                 .toList();
     }
 
+    /** Records that a node has deleted a copy. If that is of a member which was removed and added again, it was no survivor. */
+    void givenUp(GroupCopy copy) {
+        GroupHistory group = copy.group;
+        if (group.committed
+                        .member(copy.id())
+                        .filter(member -> member.incarnation() == 0)
+                        .isPresent()
+                && survivingMembers(group).isEmpty()) {
+            awaited.remove(group);
+        }
+    }
+
     /** Returns the groups that must take writes after the recovery. The caller removes those that have. */
     List<GroupHistory> awaited() {
         awaited.removeIf(group -> group.isDeleted);
@@ -121,11 +219,18 @@ final class RecoveryChecker {
     Optional<GroupHistory> opened(GroupCopy before, String cluster, long incarnation) {
         if (before != null && before.incarnation == incarnation && !before.cluster.equals(cluster)) {
             run.note(() -> before + " is recovered as " + cluster);
+            if (overtaken.contains(cluster)) {
+                appliesOvertaken(before);
+            }
+            isolated.remove(before);
             noteKept(before);
             recovered.put(cluster, before.group);
             before.cluster = cluster;
         }
-        return Optional.ofNullable(recovered.get(cluster));
+        // An empty node keeps the id of a planned cluster, also if that plan is withdrawn.
+        return before != null && before.incarnation == incarnation
+                ? Optional.of(before.group)
+                : Optional.ofNullable(recovered.get(cluster));
     }
 
     private static void noteKept(GroupCopy copy) {
@@ -138,6 +243,11 @@ final class RecoveryChecker {
     /** Records a new status of a copy. A recovered cluster counts from its first leader on; until then, another plan may replace it. */
     void stepped(GroupCopy copy, Status before, Status status) {
         GroupHistory group = copy.group;
+        checker.require(
+                status.commitIndex() <= isolated.getOrDefault(copy, Long.MAX_VALUE),
+                group,
+                "a survivor with a stored plan follows the old cluster",
+                copy);
         if (copy.isRecovered() && !copy.isCurrent() && status.isLeader()) {
             checker.require(
                     status.configuration().recoveries() > group.committed.recoveries(),

@@ -1,6 +1,5 @@
 package io.raftlite.sim;
 
-import io.raftlite.Handshake;
 import io.raftlite.http.Links;
 import io.raftlite.http.Security;
 import io.raftlite.node.engine.HeapMonitor;
@@ -77,12 +76,4 @@ public final class SimWiring {
 
     /** Replaces {@code InliningLimits.count}, which changes the compiler of the whole test. */
     public static void count(Executor background) {}
-
-    /** Judges as usual, and shows the checker that the call of a peer has reached a node. */
-    public static Handshake.Verdict judge(Handshake receiver, Handshake sender, long firstIndex) {
-        if (SimJvm.current().host() instanceof LifecycleHost host) {
-            host.called(receiver, sender);
-        }
-        return receiver.judge(sender, firstIndex);
-    }
 }

@@ -30,6 +30,14 @@ final class VoterChecker {
         (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group.name, node));
     }
 
+    /** Records that a move is canceled. That removes its target, even if an operator has added it meanwhile. */
+    void canceled(GroupHistory group, NodeId target) {
+        Named member = new Named(group.name, target);
+        if (appointed.contains(member)) {
+            dismissed.add(member);
+        }
+    }
+
     void calledLost(NodeId node) {
         lost.add(node);
     }

@@ -1,6 +1,7 @@
 package io.raftlite.node.storage;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
@@ -216,6 +217,23 @@ public final class MemoryVolume {
             throw new NoSuchFileException(file.toString());
         }
         return directory(file.getParent()).bytes(name(file));
+    }
+
+    /** Cuts a file durably, or deletes it for a negative size. No fault applies. */
+    public void damage(Path file, long keptBytes) {
+        try {
+            MemoryDisk directory = directory(file.getParent());
+            byte[] content = bytes(file);
+            directory.delete(name(file));
+            if (keptBytes >= 0) {
+                Disk.File rest = directory.create(name(file));
+                rest.write(0, ByteBuffer.wrap(content, 0, (int) Math.min(keptBytes, content.length)));
+                rest.fsync();
+            }
+            directory.fsyncDirectory();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     public void move(Path from, Path to) throws IOException {

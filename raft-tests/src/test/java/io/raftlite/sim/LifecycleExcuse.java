@@ -1,0 +1,26 @@
+package io.raftlite.sim;
+
+/**
+ * The cases in which a run of the lifecycle gives up a guarantee, because the manual does. A search prints how many runs have used
+ * each, and {@code simulation.md} has their conditions.
+ */
+enum LifecycleExcuse {
+    SOLE_FOUNDER_NOT_CALLED,
+    FOUNDERS_OUT_OF_REACH,
+    UNRECORDED_FOUNDER,
+    REMOVED_NODE_OUT_OF_REACH,
+    NAME_OF_REMOVED_FIXED_GROUP,
+    MAJORITY_LOST,
+    TIME_OF_LOST_WRITE,
+    INDEXES_OF_LOST_RESTORE,
+    OFFLINE_PLANS_DIFFER,
+    LOST_NODES_OUT_OF_REACH,
+    NEW_COPY_OF_LOST_NODES,
+    GROUP_FILE_MISSING,
+    TRASH_ON_FULL_DISK,
+    HALT_ON_FAILED_DISK,
+    HALT_ON_SHORT_DISK,
+    HALT_ON_DAMAGED_DISK,
+    HALT_ON_REPLACED_DISK,
+    HALT_OF_LOST_NODE
+}
