@@ -3,6 +3,19 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.admin.BackupClient;
+import io.raftlite.client.admin.BugReportWriter;
+import io.raftlite.client.admin.DataComparison;
+import io.raftlite.client.admin.GroupChanges;
+import io.raftlite.client.admin.GroupMover;
+import io.raftlite.client.admin.GroupRequests;
+import io.raftlite.client.admin.MemberChanges;
+import io.raftlite.client.admin.PlacementRequests;
+import io.raftlite.client.admin.RecoveryRequests;
+import io.raftlite.client.admin.StatusCollector;
+import io.raftlite.client.doctor.MemberLists;
+import io.raftlite.client.doctor.ZoneFindings;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.text.Advice;
@@ -27,9 +40,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -50,8 +61,7 @@ import java.util.stream.Collectors;
 public final class ClusterAdmin {
     private static final long POLL_MILLIS = 100;
 
-    private final ClientContext cluster;
-    private final Function<String, CompletableFuture<StatusCollector.Survey>> groups;
+    private final AdminRequests cluster;
     private final MemberChanges changes;
 
     /**
@@ -111,11 +121,15 @@ public final class ClusterAdmin {
         }
     }
 
-    /** @param groups asks the members of a group for their status */
-    ClusterAdmin(MemberChanges changes, Function<String, CompletableFuture<StatusCollector.Survey>> groups) {
+    /** For this library only. */
+    @SuppressWarnings("exports")
+    public ClusterAdmin(AdminRequests requests) {
+        this(new MemberChanges(requests, false, OptionalLong.empty(), progress -> {}));
+    }
+
+    private ClusterAdmin(MemberChanges changes) {
         this.cluster = changes.cluster();
         this.changes = changes;
-        this.groups = groups;
     }
 
     /**
@@ -123,7 +137,7 @@ public final class ClusterAdmin {
      * {@link #restore} replaces existing data, also with the backup of another cluster.
      */
     public ClusterAdmin forced() {
-        return new ClusterAdmin(new MemberChanges(cluster, true, changes.index(), changes.transfers()), groups);
+        return new ClusterAdmin(new MemberChanges(cluster, true, changes.index(), changes.transfers()));
     }
 
     /**
@@ -131,10 +145,8 @@ public final class ClusterAdmin {
      * {@link Members#index()}.
      */
     public ClusterAdmin onlyAt(long configurationIndex) {
-        return new ClusterAdmin(
-                new MemberChanges(
-                        cluster, changes.isForced(), OptionalLong.of(configurationIndex), changes.transfers()),
-                groups);
+        return new ClusterAdmin(new MemberChanges(
+                cluster, changes.isForced(), OptionalLong.of(configurationIndex), changes.transfers()));
     }
 
     /**
@@ -152,7 +164,7 @@ public final class ClusterAdmin {
      */
     public ClusterAdmin reportingTo(Consumer<Progress> listener) {
         Objects.requireNonNull(listener, "listener");
-        return new ClusterAdmin(new MemberChanges(cluster, changes.isForced(), changes.index(), listener), groups);
+        return new ClusterAdmin(new MemberChanges(cluster, changes.isForced(), changes.index(), listener));
     }
 
     /**
@@ -201,20 +213,12 @@ public final class ClusterAdmin {
      * each of them.
      */
     public Examination examine() {
-        Examination examination = new StatusCollector(cluster).examine();
-        try {
-            return examination.status().needsGroup()
-                    ? GroupsExamination.of(examination, new GroupRequests(cluster).listWithOverview(), groups)
-                    : examination;
-        } catch (RaftClientException unlisted) {
-            // The advice of this examination names the commands that list the groups, and those say what has failed.
-            return examination;
-        }
+        return new StatusCollector(cluster).examine();
     }
 
     /** Returns the size of the log and the snapshots at the node with this address; empty if it does not respond or has no disk. */
     public OptionalLong diskBytes(URI node) {
-        return StreamingCall.status(cluster, node).join().disk().stream()
+        return cluster.status(node).join().disk().stream()
                 .mapToLong(disk -> disk.logBytes() + disk.snapshotBytes())
                 .findAny();
     }
@@ -402,7 +406,7 @@ public final class ClusterAdmin {
         ClusterStatus status = status();
         return (status.needsGroup()
                         ? new GroupRequests(cluster).node(id)
-                        : Members.find(status.nodes(), id, NodeStatus::id, NodeStatus::name)
+                        : MemberLists.find(status.nodes(), id, NodeStatus::id, NodeStatus::name)
                                 .map(NodeStatus::url))
                 .orElseThrow(() -> new Refused(
                         "no node '" + id + "' responds, or its release is older than 1.2",
@@ -419,7 +423,7 @@ public final class ClusterAdmin {
 
     /** Makes this node save a snapshot and shorten its log. */
     public Snapshot snapshot(String id) {
-        URI node = Members.find(status().nodes(), id, NodeStatus::id, NodeStatus::name)
+        URI node = MemberLists.find(status().nodes(), id, NodeStatus::id, NodeStatus::name)
                 .map(NodeStatus::url)
                 .orElseThrow(() -> new Refused("there is no node '" + id + "'", "no-such-node", Advice.SEE_STATUS));
         var unused = cluster.call(node, ClientRequest.get(StatusResponse.PATH));

@@ -1,6 +1,10 @@
 package io.raftlite.client;
 
 import com.google.gson.JsonElement;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.admin.GroupHost;
+import io.raftlite.client.admin.StatusCollector;
+import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import java.net.URI;
@@ -31,11 +35,11 @@ public final class ClusterLog {
 
     private record Source(String id, String name, URI url) {}
 
-    private final ClientContext cluster;
+    private final AdminRequests cluster;
     /** The number of the last line that each node has sent. */
     private final Map<String, Long> lastLines = new HashMap<>();
 
-    ClusterLog(ClientContext cluster) {
+    ClusterLog(AdminRequests cluster) {
         this.cluster = cluster;
     }
 
@@ -87,7 +91,7 @@ public final class ClusterLog {
                         .filter(GroupHost::isReachable)
                         .map(host -> new Source(host.port().toString(), host.name(), host.anyGroup()))
                         .toList()
-                : status.reachable().stream()
+                : NodeStatuses.reachable(status).stream()
                         .map(node -> new Source(node.id(), node.name(), node.url()))
                         .toList();
     }

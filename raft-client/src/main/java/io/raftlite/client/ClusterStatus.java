@@ -1,6 +1,11 @@
 package io.raftlite.client;
 
 import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.doctor.Diagnosis;
+import io.raftlite.client.doctor.NodeStatuses;
+import io.raftlite.client.doctor.StatusAggregator;
+import io.raftlite.client.doctor.StatusReport;
+import io.raftlite.client.doctor.UnreachableReason;
 import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
@@ -71,19 +76,8 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
      */
     public Optional<NodeStatus> leader() {
         return nodes.stream()
-                .filter(node -> node.role().equals(NodeStatus.LEADER))
+                .filter(node -> node.role().equals(NodeStatuses.LEADER))
                 .max(Comparator.comparing(NodeStatus::reachable).thenComparing(NodeStatus::term));
-    }
-
-    /** Returns the nodes that have responded. */
-    List<NodeStatus> reachable() {
-        return nodes.stream().filter(NodeStatus::reachable).toList();
-    }
-
-    List<NodeStatus> unremoved() {
-        return nodes.stream()
-                .filter(node -> !node.role().equals(NodeStatus.REMOVED))
-                .toList();
     }
 
     /** Returns whether nodes have responded that they serve several groups; ask {@linkplain RaftClient#group one of those}. */

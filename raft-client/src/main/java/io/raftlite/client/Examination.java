@@ -1,6 +1,5 @@
 package io.raftlite.client;
 
-import io.raftlite.client.text.Advice;
 import java.util.List;
 import java.util.Objects;
 
@@ -30,14 +29,6 @@ public record Examination(ClusterStatus status, int asked, List<Finding> finding
         /** A finding whose advice is the same for programs and for the shell. */
         public Finding(boolean isProblem, String what, String advice) {
             this(isProblem, what, advice, advice);
-        }
-
-        static Finding of(boolean isProblem, String what, Advice advice) {
-            return new Finding(isProblem, what, advice.forProgram(), advice.forShell());
-        }
-
-        Advice both() {
-            return new Advice(advice, adviceForShell);
         }
     }
 

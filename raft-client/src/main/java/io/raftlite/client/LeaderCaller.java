@@ -2,6 +2,7 @@ package io.raftlite.client;
 
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.batch.BatchCaller;
+import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.Endpoints;
@@ -101,7 +102,7 @@ final class LeaderCaller {
         }
         // This route costs a node less than its status.
         var unused = caller.get(node, "/api/v1/cluster", Durations.min(timeout, MAX_LEARNING))
-                .thenAccept(response -> learn(Members.of(response.json())))
+                .thenAccept(response -> learn(MemberLists.of(response.json())))
                 .whenComplete((done, failure) -> isLearning.set(false));
     }
 

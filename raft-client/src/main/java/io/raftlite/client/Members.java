@@ -1,17 +1,11 @@
 package io.raftlite.client;
 
-import com.google.gson.JsonObject;
-import io.raftlite.client.text.Endpoint;
-import io.raftlite.protocol.MemberInfo;
-import io.raftlite.protocol.MembersResponse;
-import io.raftlite.protocol.RecordJson;
+import io.raftlite.client.doctor.MemberLists;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The member list of the leader; without a leader, that of one node.
@@ -50,11 +44,6 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
             OptionalLong lag,
             String waitsFor,
             String refusalCode) {
-        private static final String WIPED = "wiped";
-
-        /** A node of release 1.2 sends no code, but these words in the same refusals. */
-        private static final String WIPED_IN_RELEASE_12 = "remove the member and add it again";
-
         public Member {
             Objects.requireNonNull(id, "id");
             Objects.requireNonNull(name, "name");
@@ -99,11 +88,6 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
         public boolean isVoter() {
             return kind.equals("voter");
         }
-
-        /** Returns whether it is refused because its data is lost or old. That lasts until it is removed. */
-        boolean hasLostData() {
-            return refusalCode.isEmpty() ? refusal.contains(WIPED_IN_RELEASE_12) : refusalCode.equals(WIPED);
-        }
     }
 
     public Members {
@@ -111,42 +95,9 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
         Objects.requireNonNull(json, "json");
     }
 
-    static Members of(JsonObject json) {
-        MembersResponse response = RecordJson.read(MembersResponse.class, json);
-        return new Members(response.index(), response.joint(), list(response.members()), json.toString());
-    }
-
-    /** Converts the members in a response, without those whose address is invalid. */
-    static List<Member> list(List<MemberInfo> members) {
-        return members.stream()
-                .flatMap(member -> Endpoint.member(member.url()).map(url -> member(member, url)).stream())
-                .toList();
-    }
-
-    private static Member member(MemberInfo member, URI url) {
-        return new Member(
-                member.id(),
-                member.name(),
-                url,
-                member.kind(),
-                member.leader(),
-                member.reachable(),
-                member.refusal(),
-                member.installing().orElse(false),
-                member.progress().stream().mapToLong(MemberInfo.Progress::lag).findAny(),
-                member.waitsFor(),
-                member.refusalCode());
-    }
-
     /** Finds a member by its id, else by its name. */
     public Optional<Member> find(String idOrName) {
-        return find(all, idOrName, Member::id, Member::name);
-    }
-
-    static <T> Optional<T> find(List<T> all, String wanted, Function<T, String> id, Function<T, String> name) {
-        return Stream.of(id, name)
-                .flatMap(key -> all.stream().filter(one -> key.apply(one).equals(wanted)))
-                .findFirst();
+        return MemberLists.find(all, idOrName, Member::id, Member::name);
     }
 
     /** Returns the leader, if there is one. */

@@ -1,6 +1,8 @@
 package io.raftlite.client;
 
 import io.raftlite.client.RaftClientException.No;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.admin.StatusCollector;
 import io.raftlite.client.batch.BatchCaller;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.ClientSecurity;
@@ -22,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +105,8 @@ public final class RaftClient implements AutoCloseable {
         this.leases = new LeaseRenewer(cluster);
         this.places = new LockQueues(cluster);
         // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
-        this.watches = new WatchRegistry(cluster, Runtime.getRuntime().maxMemory() / 2);
+        this.watches = new WatchRegistry(
+                cluster, () -> adminRequests().findGroup(), Runtime.getRuntime().maxMemory() / 2);
         this.session = settings.sessions()
                 ? Optional.of(new SessionWriter(
                         leader::send, caller::later, timeout, settings.maxBlock(), settings.listener()))
@@ -425,17 +427,16 @@ public final class RaftClient implements AutoCloseable {
      * <p>Each node has two seconds to respond, or the timeout if that is shorter.
      */
     public CompletableFuture<ClusterStatus> status() {
-        return new StatusCollector(cluster).fetch();
+        return new StatusCollector(adminRequests()).fetch();
     }
 
     /** Returns the interface to manage the cluster: its members, its leader and its backups. */
     public ClusterAdmin admin() {
-        return new ClusterAdmin(new MemberChanges(cluster, false, OptionalLong.empty(), progress -> {}), this::survey);
+        return new ClusterAdmin(adminRequests());
     }
 
-    private CompletableFuture<StatusCollector.Survey> survey(String name) {
-        RaftClient group = group(name);
-        return new StatusCollector(group.cluster).survey().whenComplete((survey, failure) -> group.close());
+    AdminRequests adminRequests() {
+        return new HttpAdminRequests(this, cluster);
     }
 
     /** Returns how many sessions of this client have expired. */

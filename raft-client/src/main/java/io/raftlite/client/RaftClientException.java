@@ -57,7 +57,9 @@ public abstract sealed class RaftClientException extends RuntimeException {
             this(message, code, Advice.of(hint));
         }
 
-        Unavailable(String message, String code, Advice hint) {
+        /** For this library only. */
+        @SuppressWarnings("exports")
+        public Unavailable(String message, String code, Advice hint) {
             this(message, code, hint, new Unavailable(message, code, hint, null));
         }
 
@@ -78,7 +80,9 @@ public abstract sealed class RaftClientException extends RuntimeException {
             this(message, code, Advice.of(hint));
         }
 
-        OutcomeUnknown(String message, String code, Advice hint) {
+        /** For this library only. */
+        @SuppressWarnings("exports")
+        public OutcomeUnknown(String message, String code, Advice hint) {
             this(message, code, hint, new OutcomeUnknown(message, code, hint, null));
         }
 
@@ -93,7 +97,9 @@ public abstract sealed class RaftClientException extends RuntimeException {
             this(message, code, Advice.of(hint));
         }
 
-        Refused(String message, String code, Advice hint) {
+        /** For this library only. */
+        @SuppressWarnings("exports")
+        public Refused(String message, String code, Advice hint) {
             this(message, code, hint, new Refused(message, code, hint, null));
         }
 
@@ -117,7 +123,9 @@ public abstract sealed class RaftClientException extends RuntimeException {
             this(message, code, Advice.of(hint));
         }
 
-        InvalidCommand(String message, String code, Advice hint) {
+        /** For this library only. */
+        @SuppressWarnings("exports")
+        public InvalidCommand(String message, String code, Advice hint) {
             this(message, code, hint, new InvalidCommand(message, code, hint, null));
         }
 
@@ -136,7 +144,9 @@ public abstract sealed class RaftClientException extends RuntimeException {
             this(message, code, Advice.of(hint));
         }
 
-        No(String message, String code, Advice hint) {
+        /** For this library only. */
+        @SuppressWarnings("exports")
+        public No(String message, String code, Advice hint) {
             this(message, code, hint, new No(message, code, hint, null));
         }
 

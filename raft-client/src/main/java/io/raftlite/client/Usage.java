@@ -3,6 +3,9 @@ package io.raftlite.client;
 import com.google.gson.JsonObject;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.admin.StatusCollector;
+import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Json;
 import java.time.Duration;
@@ -83,14 +86,14 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
         this(nodes, locks, "");
     }
 
-    static Usage fetch(ClientContext cluster) {
+    static Usage fetch(AdminRequests cluster) {
         List<Node> nodes = new ArrayList<>();
         ClusterStatus status = StatusCollector.status(cluster);
-        for (NodeStatus node : status.reachable()) {
+        for (NodeStatus node : NodeStatuses.reachable(status)) {
             cluster.callIfSupported(node.url(), ClientRequest.get("/api/v1/clients"))
                     .ifPresent(clients -> nodes.add(node(node.name(), clients)));
         }
-        Optional<NodeStatus> witness = status.reachable().stream()
+        Optional<NodeStatus> witness = NodeStatuses.reachable(status).stream()
                 .filter(node -> status.health() == ClusterStatus.Health.UNAVAILABLE)
                 .max(Comparator.comparing(NodeStatus::appliedIndex));
         List<Lock> locks = locks(query -> witness.isPresent()
@@ -100,11 +103,11 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
     }
 
     @SuppressWarnings("try") // The watch works by being open.
-    static SortedMap<String, Long> changes(ClientContext cluster, Duration time) throws InterruptedException {
+    static SortedMap<String, Long> changes(AdminRequests cluster, Duration time) throws InterruptedException {
         SortedMap<String, Long> changes = new ConcurrentSkipListMap<>();
         Consumer<KeyChange> count =
                 change -> changes.merge(change.key().substring(0, change.key().indexOf('/') + 1), 1L, Long::sum);
-        try (Watch watch = new WatchRegistry(cluster, 0).begin(new KeyRange(true, ""), WatchStream.NOW, count)) {
+        try (Watch watch = cluster.watchAllKeys(count)) {
             Thread.sleep(time.toMillis());
         } catch (Refused | InvalidCommand noStore) {
             return new TreeMap<>();

@@ -17,6 +17,7 @@ final class WatchRegistry {
     private static final int MAX_STREAMS = 500;
 
     private final ClientContext cluster;
+    private final Runnable findGroup;
     private final long maxKnownBytes;
     private final CallbackDispatcher delivery = new CallbackDispatcher();
 
@@ -25,7 +26,8 @@ final class WatchRegistry {
     private final Map<KeyRange, WatchStream> shared = new HashMap<>();
 
     /** @param maxKnownBytes the memory in which each stream remembers its keys; with 0, no key is read */
-    WatchRegistry(ClientContext cluster, long maxKnownBytes) {
+    WatchRegistry(ClientContext cluster, Runnable findGroup, long maxKnownBytes) {
+        this.findGroup = findGroup;
         this.maxKnownBytes = maxKnownBytes;
         this.cluster = cluster;
     }
@@ -48,7 +50,7 @@ final class WatchRegistry {
     private Watch begin(KeyRange range, WatchPosition after, Consumer<KeyChange> listener) {
         Objects.requireNonNull(listener, "listener");
         cluster.requireOpen();
-        cluster.findGroup();
+        findGroup.run();
         Watch watch = add(range, after, listener);
         try {
             if (!ClientFutures.await(

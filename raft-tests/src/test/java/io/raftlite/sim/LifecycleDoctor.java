@@ -5,7 +5,7 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
-import io.raftlite.client.DoctorInternals;
+import io.raftlite.client.doctor.DoctorInternals;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.placement.Plan;

@@ -1,0 +1,101 @@
+package io.raftlite.client;
+
+import io.raftlite.client.ClusterAdmin.Progress;
+import io.raftlite.client.admin.AdminRequests;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.Endpoints;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.StreamingCall;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Sends the requests of an administrator through the connections of a client. */
+record HttpAdminRequests(RaftClient client, ClientContext cluster) implements AdminRequests {
+    @Override
+    public Duration timeout() {
+        return cluster.timeout();
+    }
+
+    @Override
+    public Endpoints endpoints() {
+        return cluster.endpoints();
+    }
+
+    @Override
+    public CompletableFuture<NodeResponse> send(ClientRequest request, Deadline deadline) {
+        return asOneCall(() -> cluster.leader().send(request, deadline), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<NodeResponse> send(URI node, ClientRequest request) {
+        return asOneCall(() -> cluster.leader().sendTo(node, request), Function.identity());
+    }
+
+    @Override
+    public CompletableFuture<NodeResponse> get(URI node, String path, Duration timeout) {
+        return cluster.caller().get(node, path, timeout);
+    }
+
+    @Override
+    public Optional<NodeResponse> download(URI node, String path, StreamingCall.Sink sink, Consumer<Progress> progress)
+            throws HttpFailure {
+        return new StreamingCall(cluster.caller(), timeout(), node, progress).download(path, sink);
+    }
+
+    @Override
+    public NodeResponse upload(URI node, String path, Path file, long sizeBytes, Consumer<Progress> progress)
+            throws HttpFailure {
+        return new StreamingCall(cluster.caller(), timeout(), node, progress).upload(path, file, sizeBytes);
+    }
+
+    @Override
+    public Watch watchAllKeys(Consumer<KeyChange> listener) {
+        return new WatchRegistry(cluster, this::findGroup, 0).begin(new KeyRange(true, ""), WatchStream.NOW, listener);
+    }
+
+    @Override
+    public <A, T> CompletableFuture<T> asOneCall(Supplier<CompletableFuture<A>> requests, Function<A, T> result) {
+        return cluster.calls().begin(requests, result);
+    }
+
+    @Override
+    public Executor after(Duration pause) {
+        return pause.isZero()
+                ? cluster.caller()::execute
+                : task -> cluster.caller().later(pause.toNanos(), task);
+    }
+
+    @Override
+    public ClientRequest ofKnownCluster(ClientRequest request) {
+        return request.of(cluster.caller().incarnation());
+    }
+
+    @Override
+    public boolean mayBeBalanced(int nodes) {
+        return cluster.caller().routes().mayBeBalanced(nodes);
+    }
+
+    @Override
+    public void requireOpen() {
+        cluster.requireOpen();
+    }
+
+    @Override
+    public AdminRequests group(String name) {
+        return client.group(name).adminRequests();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

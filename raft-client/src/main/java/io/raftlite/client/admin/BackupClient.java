@@ -1,0 +1,231 @@
+package io.raftlite.client.admin;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.ClusterAdmin.Backup;
+import io.raftlite.client.ClusterAdmin.Progress;
+import io.raftlite.client.ClusterAdmin.Restored;
+import io.raftlite.client.RaftClientException.OutcomeUnknown;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.StreamingCall;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.Json;
+import io.raftlite.common.AtomicFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.file.CopyOption;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import okio.Buffer;
+import okio.BufferedSource;
+import okio.HashingSource;
+
+/** Transfers one backup from or to a cluster without holding it in memory. */
+public final class BackupClient {
+    private static final int MAX_HOPS = 5;
+    private static final int MAX_NODES = 256;
+    private static final int PART_BYTES = 1 << 16;
+
+    private final AdminRequests cluster;
+    private final Consumer<Progress> progress;
+    private final List<URI> nodes;
+    private final List<String> reasons = new ArrayList<>();
+    private Advice hint = Advice.SEE_STATUS;
+    private long bytes;
+    private String sha256 = "";
+
+    public BackupClient(AdminRequests cluster, Consumer<Progress> progress) {
+        cluster.requireOpen();
+        this.cluster = cluster;
+        this.progress = progress;
+        cluster.findGroup();
+        this.nodes = new ArrayList<>(cluster.endpoints().all());
+    }
+
+    /** Writes to a file, which appears only when the backup is complete. */
+    public Backup toFile(Path file, CopyOption... options) throws IOException {
+        // Each node that is tried starts from the beginning.
+        AtomicFile.write(
+                file,
+                (channel, temporary) -> download((source, totalBytes) ->
+                        copy(source, totalBytes, Channels.newOutputStream(channel.truncate(0)))),
+                options);
+        return new Backup(bytes, sha256);
+    }
+
+    /** Writes to a pipe or a device, where nothing can be taken back. */
+    public Backup toStream(OutputStream target) throws IOException {
+        download((source, totalBytes) -> send(source, totalBytes, target));
+        target.flush();
+        return new Backup(bytes, sha256);
+    }
+
+    private void send(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
+        try {
+            copy(source, totalBytes, target);
+        } catch (IOException broken) {
+            if (bytes == 0) {
+                throw broken;
+            }
+            throw new Unavailable(
+                    "the backup stopped after " + bytes + " bytes: " + broken.getMessage()
+                            + "; discard what was written",
+                    "unreachable",
+                    "run the backup again");
+        }
+    }
+
+    /**
+     * Tries one node after the other, until one has sent the whole backup. During an election, it begins again until the timeout;
+     * each node waits a while before it refuses.
+     */
+    private void download(StreamingCall.Sink sink) throws IOException {
+        long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
+        boolean lacksLeader;
+        do {
+            reasons.clear();
+            lacksLeader = false;
+            for (int i = 0; i < nodes.size(); i++) {
+                URI node = nodes.get(i);
+                try {
+                    Optional<NodeResponse> refusal = cluster.download(node, "/api/v1/backup", sink, progress);
+                    if (refusal.isEmpty()) {
+                        return;
+                    }
+                    reasons.add(node + ": " + refusal.get().reason());
+                    noteHint(refusal.get().problem());
+                    addNodes(refusal.get());
+                    lacksLeader |= refusal.get().code().equals("no-leader");
+                } catch (HttpFailure failure) {
+                    reasons.add(node + ": " + failure.getMessage());
+                } catch (UncheckedIOException unwritten) {
+                    // Another node would not help.
+                    throw unwritten.getCause();
+                }
+            }
+        } while (lacksLeader && System.nanoTime() - deadlineNanos < 0);
+        throw new Unavailable(
+                "no node could send the backup; nothing was saved: " + String.join("; ", reasons), "unreachable", hint);
+    }
+
+    private void copy(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
+        HashingSource hashed = HashingSource.sha256(source);
+        Buffer part = new Buffer();
+        for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
+            bytes += part.size();
+            progress.accept(new Progress("receiving the backup", bytes, totalBytes));
+            try {
+                part.writeTo(target);
+            } catch (IOException unwritten) {
+                throw new UncheckedIOException(unwritten);
+            }
+        }
+        if (bytes < totalBytes) {
+            // The size in a late response is unknown to proxies, and to the HTTP client.
+            throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
+        }
+        sha256 = hashed.hash().hex();
+    }
+
+    /** Sends a file to the leader, following redirects of other nodes. */
+    public Restored restore(Path file, boolean isForced) throws IOException {
+        JsonObject json = upload(file, "/api/v1/restore" + (isForced ? "?force=true" : ""));
+        return new Restored(Json.number(json, "index"), Json.optionalNumber(json, "keys"));
+    }
+
+    /** Sends a file to the node that takes it, and returns its response. */
+    JsonObject upload(Path file, String path) throws IOException {
+        requireReadable(file);
+        long sizeBytes = Files.size(file);
+        Deque<URI> open = new ArrayDeque<>(nodes);
+        for (int hops = 0; !open.isEmpty() && hops < MAX_HOPS + nodes.size(); hops++) {
+            URI node = open.removeFirst();
+            try {
+                NodeResponse response = cluster.upload(node, path, file, sizeBytes, progress);
+                if (response.isFromNode()) {
+                    return response.json();
+                }
+                reasons.add(node + ": " + response.reason());
+                if (response.status() == 307) {
+                    response.redirect(path)
+                            .or(() -> response.problem().flatMap(NodeResponse.Problem::leader))
+                            .ifPresent(leader -> {
+                                open.remove(leader);
+                                open.addFirst(leader);
+                            });
+                } else {
+                    giveUpUnlessRetryable(response);
+                    noteHint(response.problem());
+                    open.addAll(addNodes(response));
+                }
+            } catch (HttpFailure failure) {
+                reasons.add(node + ": " + failure.getMessage());
+                if (failure.sent()) {
+                    throw unknown();
+                }
+            }
+        }
+        throw new Unavailable(
+                "no leader accepted the backup; nothing was done: " + String.join("; ", reasons), "unreachable", hint);
+    }
+
+    /** Adds the nodes that one without the group names, and returns the new ones. A load balancer may lead to such a node at any time. */
+    private List<URI> addNodes(NodeResponse refusal) {
+        List<URI> added = refusal.otherNodes().stream()
+                .filter(node -> !nodes.contains(node))
+                .limit(Math.max(0, MAX_NODES - nodes.size()))
+                .toList();
+        nodes.addAll(added);
+        return added;
+    }
+
+    /** Checks the file before a request is sent, because a read error would look like a broken connection. */
+    private static void requireReadable(Path file) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new FileSystemException(file.toString(), null, "is not a regular file");
+        }
+        Files.newInputStream(file).close();
+    }
+
+    private void giveUpUnlessRetryable(NodeResponse response) {
+        Optional<NodeResponse.Problem> problem = response.problem();
+        if (problem.map(one -> one.outcome().equals("unknown")).orElse(!response.isRefusal())) {
+            throw unknown();
+        }
+        if (!response.isRetryable()) {
+            throw new Refused(
+                    response.reason(),
+                    response.code(),
+                    problem.map(NodeResponse.Problem::hint).orElse(Advice.GIVE_ENDPOINTS));
+        }
+    }
+
+    /** Keeps the hint of a node that refused, because it is more specific than this client's. */
+    private void noteHint(Optional<NodeResponse.Problem> problem) {
+        // The hint for an unknown outcome is about writes, and would replace a useful one of another node.
+        problem.filter(one -> !one.outcome().equals("unknown"))
+                .map(NodeResponse.Problem::hint)
+                .filter(text -> !text.isEmpty())
+                .ifPresent(text -> hint = text);
+    }
+
+    private OutcomeUnknown unknown() {
+        return new OutcomeUnknown(
+                "it is not known whether the backup was restored: " + String.join("; ", reasons),
+                "outcome-unknown",
+                new Advice("check the keys: RaftClient.scan()", "check the keys: raft-client scan"));
+    }
+}

@@ -1,0 +1,250 @@
+package io.raftlite.client.admin;
+
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.raftlite.client.BugReport;
+import io.raftlite.client.Examination;
+import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.NodeStatus;
+import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import io.raftlite.common.AtomicFile;
+import io.raftlite.common.Timer;
+import io.raftlite.protocol.GroupsResponse;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.CopyOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import okio.BufferedSource;
+
+/** Arranges the diagnostic data of the nodes into the files of an archive: a directory for each node, and a summary. */
+public final class BugReportWriter {
+    private static final String TOP = "raft-report/";
+    private static final String SUMMARY = TOP + "summary.txt";
+    private static final int MAX_NAME = 64;
+
+    private static final String DIAGNOSIS = "node.json";
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+    private static final Map<String, String> PATHS = new TreeMap<>(Map.of(
+            "node.json", "/api/v1/diagnosis",
+            "members.json", "/api/v1/members",
+            "metrics.txt", "/metrics",
+            "status.json", "/api/v1/status"));
+
+    /** @param failure why there is no text; empty if there is one */
+    private record Page(String text, String failure) {}
+
+    /** @param problem why the node has given no status; empty if it has */
+    private record NodePages(String name, String problem, Map<String, CompletableFuture<Page>> pages) {}
+
+    private final Examination examination;
+    private final AdminRequests cluster;
+    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    private final Map<String, String> files = new LinkedHashMap<>();
+    private final List<String> missing = new ArrayList<>();
+
+    public BugReportWriter(Examination examination, AdminRequests cluster) {
+        cluster.requireOpen();
+        this.examination = examination;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Writes the archive.
+     *
+     * @throws Unavailable if no node responds, because the archive would have nothing to show
+     */
+    public BugReport write(Path file, CopyOption... options) throws IOException {
+        files.put(SUMMARY, "");
+        // Includes nodes that sent no status, because a slow one has more time here. All requests run concurrently.
+        List<NodePages> nodes = examination.status().needsGroup()
+                ? GroupHost.all(cluster).stream().map(this::fetchPages).toList()
+                : examination.status().nodes().stream().map(this::fetchPages).toList();
+        nodes.forEach(this::add);
+        if (files.size() == 1) {
+            throw new Unavailable(
+                    "there is nothing to report; no file was written: " + String.join("; ", missing),
+                    "unreachable",
+                    Advice.GIVE_ENDPOINTS);
+        }
+        files.put(SUMMARY, summary());
+        ArchiveFormat kind = ArchiveFormat.of(file.toString());
+        AtomicFile.write(
+                file, (channel, temporary) -> kind.write(files, now, Channels.newOutputStream(channel)), options);
+        return new BugReport(Files.size(file), List.copyOf(files.keySet()), missing);
+    }
+
+    private NodePages fetchPages(NodeStatus node) {
+        Map<String, CompletableFuture<Page>> pages = new TreeMap<>();
+        PATHS.forEach((file, path) -> pages.put(file, begin(node.url(), path)));
+        return new NodePages(node.name(), node.reachable() ? "" : node.problem(), pages);
+    }
+
+    private NodePages fetchPages(GroupHost node) {
+        Map<String, CompletableFuture<Page>> pages = new TreeMap<>();
+        pages.put(DIAGNOSIS, begin(node.anyGroup(), "/api/v1/diagnosis"));
+        pages.put("groups.json", begin(node.port(), GroupsResponse.PATH));
+        pages.put("metrics.txt", begin(node.port(), "/metrics"));
+        // One group at a time, because a node may have thousands, and each request takes a thread and a connection.
+        Deadline deadline = Deadline.in(cluster.timeout());
+        CompletableFuture<Page> status = CompletableFuture.completedFuture(late());
+        for (String group : node.groups()) {
+            URI url = Endpoint.group(node.port(), group);
+            status = status.thenApplyAsync(
+                    previous -> deadline.isOver() ? late() : get(url, "/api/v1/status"), cluster.after(Duration.ZERO));
+            pages.put("status/" + group + ".json", Timer.OF_CLIENTS.within(cluster.timeout(), status.copy(), late()));
+        }
+        return new NodePages(node.name(), "", pages);
+    }
+
+    private CompletableFuture<Page> begin(URI node, String path) {
+        return Timer.OF_CLIENTS.within(
+                cluster.timeout(),
+                CompletableFuture.supplyAsync(() -> get(node, path), cluster.after(Duration.ZERO)),
+                late());
+    }
+
+    private Page late() {
+        return new Page("", "no response within " + cluster.timeout().toMillis() + " ms");
+    }
+
+    private Page get(URI node, String path) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        try {
+            String failure = cluster.download(node, path, (source, totalBytes) -> read(source, body), progress -> {})
+                    .map(no -> no.code().equals("no-such-path") ? "its version is too old for that" : no.reason())
+                    .orElse("");
+            return new Page(body.toString(StandardCharsets.UTF_8), failure);
+        } catch (HttpFailure failure) {
+            return new Page("", String.valueOf(failure.getMessage()));
+        }
+    }
+
+    private static void read(BufferedSource source, ByteArrayOutputStream body) throws IOException {
+        body.writeBytes(source.inputStream().readNBytes(MAX_PAGE_BYTES + 1));
+        if (body.size() > MAX_PAGE_BYTES) {
+            throw new IOException("it has more than " + MAX_PAGE_BYTES + " bytes");
+        }
+    }
+
+    /** Returns a directory that no other node has; a name comes from the node, and must not lead elsewhere. */
+    private String directory(String name) {
+        String plain = name.replaceAll("[^A-Za-z0-9._-]+", "_").replaceAll("^\\.+", "_");
+        String start = TOP + plain.substring(0, Math.min(MAX_NAME, plain.length()));
+        String directory = start + "/";
+        for (int i = 2; isTaken(directory); i++) {
+            directory = start + "-" + i + "/";
+        }
+        return directory;
+    }
+
+    private boolean isTaken(String directory) {
+        return files.keySet().stream().anyMatch(file -> file.startsWith(directory));
+    }
+
+    private void add(NodePages node) {
+        Map<String, CompletableFuture<Page>> pages = node.pages;
+        if (pages.values().stream().noneMatch(page -> page.join().failure.isEmpty())) {
+            String reason = node.problem().isEmpty()
+                    ? Objects.requireNonNull(pages.get(DIAGNOSIS)).join().failure
+                    : node.problem();
+            missing.add(node.name() + " does not respond: " + reason);
+            return;
+        }
+        String directory = directory(node.name());
+        pages.forEach((name, future) -> {
+            Page page = future.join();
+            if (!page.failure.isEmpty()) {
+                String what = name.equals(DIAGNOSIS) ? "settings, log and threads" : name;
+                missing.add(node.name() + " did not give " + what + ": " + page.failure);
+            } else if (name.equals(DIAGNOSIS)) {
+                addDiagnosis(directory, page.text);
+            } else {
+                files.put(
+                        directory + name,
+                        Json.object(page.text).map(BugReportWriter::indented).orElse(page.text));
+            }
+        });
+    }
+
+    /** Writes a node's settings, log and threads as separate text files. */
+    private void addDiagnosis(String directory, String text) {
+        JsonObject all = Json.object(text).orElseGet(JsonObject::new);
+        String settings = lines(all, "settings", BugReportWriter::setting);
+        String log = lines(all, "log", JsonElement::getAsString);
+        String threads = lines(all, "threads", JsonElement::getAsString);
+        files.put(directory + DIAGNOSIS, indented(all));
+        files.put(directory + "settings.txt", settings);
+        files.put(directory + "log.txt", log);
+        files.put(directory + "threads.txt", threads);
+    }
+
+    /** Removes a list, and returns it as lines. */
+    private static String lines(JsonObject parent, String name, Function<JsonElement, String> line) {
+        String lines =
+                Json.elements(parent, name).map(one -> line.apply(one) + "\n").collect(Collectors.joining());
+        parent.remove(name);
+        return lines;
+    }
+
+    /** Returns a setting as {@code raft-node --print-config} shows it. */
+    private static String setting(JsonElement element) {
+        JsonObject setting = element.getAsJsonObject();
+        return String.format(
+                Locale.ROOT,
+                "%-40s # %s",
+                Json.string(setting, "name") + "=" + Json.string(setting, "value"),
+                Json.string(setting, "origin"));
+    }
+
+    private static String indented(JsonObject json) {
+        return new GsonBuilder()
+                        .setPrettyPrinting()
+                        .disableHtmlEscaping()
+                        .serializeNulls()
+                        .create()
+                        .toJson(json)
+                + "\n";
+    }
+
+    private String summary() {
+        List<String> lines = new ArrayList<>();
+        lines.add(now + " "
+                + (examination.status().needsGroup()
+                        ? "nodes with groups"
+                        : examination.status().verdictForShell()));
+        for (NodeStatus node : examination.status().nodes()) {
+            if (node.reachable()) {
+                lines.add(node.name() + " at " + node.url() + ": " + node.role() + " term=" + node.term()
+                        + " commitIndex=" + node.commitIndex() + " appliedIndex=" + node.appliedIndex());
+            }
+        }
+        lines.addAll(missing);
+        for (Finding finding : examination.findings()) {
+            lines.add((finding.isProblem() ? "problem: " : "remark: ") + finding.what());
+        }
+        return String.join("\n", lines) + "\n";
+    }
+}

@@ -1,0 +1,187 @@
+package io.raftlite.client.admin;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.RecordJson;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/**
+ * Creates, moves and deletes groups, for {@link ClusterAdmin}.
+ *
+ * <p>A paused node may execute an attempt long after another attempt has succeeded, when the name belongs to the next group. So
+ * each operation reads the catalog once, and all its attempts say what it has seen. They do so in the query, because nodes of
+ * release 1.2 ignore an unknown parameter, but refuse an unknown field or an {@code If-Match}.
+ */
+public record GroupChanges(AdminRequests cluster) {
+
+    private static final long POLL_NANOS = 200_000_000;
+
+    public boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
+        JsonObject body = Json.of("kind", kind);
+        if (!nodes.isEmpty()) {
+            JsonArray on = new JsonArray();
+            nodes.forEach(on::add);
+            body.add("on", on);
+        }
+        Deadline deadline = Deadline.in(wait);
+        Deadline retries = Deadline.in(cluster.timeout());
+        while (true) {
+            try {
+                return await(
+                        ClientRequest.put(
+                                path(name) + "?index="
+                                        + read(name, this::anyCatalog).index(),
+                                body),
+                        deadline);
+            } catch (RaftClientException failure) {
+                // The node cannot tell this attempt from a late one, because some group was deleted since the read.
+                boolean mayRetry = !(deadline.isOver() && retries.isOver())
+                        && !Thread.currentThread().isInterrupted();
+                if (!failure.code().equals("catalog-changed") || !mayRetry) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    public boolean createFromBackup(
+            BackupClient transfer, String name, String kind, Collection<String> nodes, Path file, Duration wait)
+            throws IOException {
+        String target = ClientRequest.RESTORE_GROUP + Endpoint.requireGroup(name) + "?kind="
+                + URLEncoder.encode(kind, StandardCharsets.UTF_8)
+                + (nodes.isEmpty() ? "" : "&on=" + URLEncoder.encode(String.join(",", nodes), StandardCharsets.UTF_8));
+        try {
+            if (Json.isTrue(transfer.upload(file, target), "done")) {
+                return true;
+            }
+        } catch (Refused refusal) {
+            throw refusal.code().equals("group-required")
+                    ? new Refused(
+                            "this node cannot create a group from a backup; nothing was done",
+                            "no-such-path",
+                            "upgrade it to release 1.3, or create the group empty and then restore it")
+                    : refusal;
+        }
+        Deadline deadline = Deadline.in(wait);
+        while (entry(name).group().filter(CatalogResponse.Group::founded).isEmpty()) {
+            if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return true;
+    }
+
+    public boolean move(String name, String from, String to, Duration wait) {
+        Deadline deadline = Deadline.in(wait);
+        return await(moveRequest(name, id(name), from, to), deadline);
+    }
+
+    /** Returns the id of the group that has a name now; empty if there is none. */
+    String id(String name) {
+        return current(name).id();
+    }
+
+    /** Returns what the catalog has under a name now. */
+    CatalogResponse.Entry current(String name) {
+        return read(name, this::anyCatalog);
+    }
+
+    static ClientRequest moveRequest(String name, String id, String from, String to) {
+        JsonObject body = Json.of("from", from);
+        body.addProperty("to", to);
+        return ClientRequest.post(pathWithId(name, id), body).repeatable();
+    }
+
+    /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
+    public boolean delete(String name, boolean mustExist, Duration wait) {
+        Deadline deadline = Deadline.in(wait);
+        CatalogResponse.Entry target = read(name, this::newestCatalog);
+        if (mustExist && target.isEmpty()) {
+            throw new Refused(
+                    "there is no group " + name + " that was created at run time; nothing was deleted",
+                    "unknown-group",
+                    Advice.of("an earlier delete may have completed; see which groups there are: ", Advice.GROUPS));
+        }
+        return await(ClientRequest.delete(pathWithId(name, target.id())), deadline);
+    }
+
+    /** @param copy returns a copy of the catalog, for nodes of release 1.2, which have no linearizable read of it */
+    private CatalogResponse.Entry read(String name, Supplier<CatalogResponse> copy) {
+        try {
+            return entry(name);
+        } catch (Refused refusal) {
+            if (!refusal.code().equals("method-not-allowed")) {
+                throw refusal;
+            }
+            return copy.get().entry(name);
+        }
+    }
+
+    private CatalogResponse.Entry entry(String name) {
+        return RecordJson.read(CatalogResponse.Entry.class, call(ClientRequest.get(path(name))));
+    }
+
+    /** A stale copy does no harm to a create or a move: a node that checks the target refuses them. */
+    private CatalogResponse anyCatalog() {
+        return RecordJson.read(CatalogResponse.class, call(ClientRequest.get(CatalogResponse.PATH)));
+    }
+
+    /** Asks all nodes, because a delete with a stale id would be done without having deleted anything. */
+    private CatalogResponse newestCatalog() {
+        return new GroupRequests(cluster).newestCatalog().orElseThrow(GroupChanges::unsupported);
+    }
+
+    private static String pathWithId(String name, String id) {
+        return path(name) + "?id=" + URLEncoder.encode(id, StandardCharsets.UTF_8);
+    }
+
+    private static String path(String name) {
+        return Endpoint.group(URI.create("/api/v1"), name).toString();
+    }
+
+    /** A node waits a while before it responds that the work is not done, so the retries need no pause. */
+    private boolean await(ClientRequest operation, Deadline deadline) {
+        while (!RecordJson.read(CatalogResponse.Change.class, call(operation)).done()) {
+            if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private JsonObject call(ClientRequest request) {
+        try {
+            return cluster.call(request);
+        } catch (Refused refusal) {
+            // A node of release 1.1 asks for a group at every path that it does not know.
+            throw refusal.code().equals("no-such-path") || refusal.code().equals("group-required")
+                    ? unsupported()
+                    : refusal;
+        }
+    }
+
+    static Refused unsupported() {
+        return new Refused(
+                "these nodes cannot create, move or delete groups at run time",
+                "no-such-path",
+                "that needs nodes of release 1.2, started with raft-node --groups or with a kind in RaftGroups.builder");
+    }
+}

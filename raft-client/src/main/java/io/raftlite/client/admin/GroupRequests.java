@@ -1,0 +1,320 @@
+package io.raftlite.client.admin;
+
+import io.raftlite.client.ClusterAdmin;
+import io.raftlite.client.Groups;
+import io.raftlite.client.Groups.Group;
+import io.raftlite.client.Groups.Node;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.doctor.MemberLists;
+import io.raftlite.client.doctor.NodeStatuses;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
+import io.raftlite.placement.Overview;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists groups, for {@link ClusterAdmin}. */
+public record GroupRequests(AdminRequests cluster) {
+
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Limits node discovery: the first round asks the endpoints, each later one the nodes that responses name. */
+    private static final int MAX_ROUNDS = 4;
+
+    /** Asks every node that can be found, because the catalog lacks the groups that programs start by themselves. */
+    public Groups list() {
+        Set<URI> named = new HashSet<>();
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named);
+        named.removeAll(lists.keySet());
+        return combine(lists, newestCatalog(lists), named);
+    }
+
+    /** The groups and the overview, from the same responses. */
+    record Listing(Groups groups, OverviewResponse overview) {}
+
+    /** Asks each node once for both, because each round waits for the nodes that do not respond. */
+    Listing listWithOverview() {
+        Set<URI> named = new HashSet<>();
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS, MAX_TIMEOUT);
+        named.removeAll(lists.keySet());
+        Optional<CatalogResponse> catalog = newestCatalog(lists);
+        return new Listing(combine(lists, catalog, named), Overview.of(catalog, lists.values()));
+    }
+
+    /** Returns the port of the node with this id or name, if it responds. */
+    public Optional<URI> node(String id) {
+        Set<URI> named = new HashSet<>();
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named);
+        // The next request to a load balancer may reach another node, so a node's own address is preferred.
+        boolean prefersOwn = cluster.mayBeBalanced(named.size());
+        Map<String, Map.Entry<URI, GroupsResponse>> nodes = new LinkedHashMap<>();
+        for (Map.Entry<URI, GroupsResponse> list : lists.entrySet()) {
+            nodes.merge(
+                    list.getValue().id(),
+                    list,
+                    (first, later) -> prefersOwn && named.contains(later.getKey()) ? later : first);
+        }
+        return MemberLists.find(
+                        List.copyOf(nodes.values()), id, node -> node.getValue().id(), node -> node.getValue()
+                                .name())
+                .map(Map.Entry::getKey);
+    }
+
+    /** Returns all nodes and groups, with what the {@link io.raftlite.placement.Planner} must know about them. */
+    public OverviewResponse overview() {
+        return overview(MAX_TIMEOUT);
+    }
+
+    /** @param timeout after which a node counts as down, unless the client's own timeout is shorter */
+    OverviewResponse overview(Duration timeout) {
+        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>(), GroupsResponse.DETAILS, timeout);
+        return Overview.of(newestCatalog(lists), lists.values());
+    }
+
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
+        return listAtAllNodes(named, GroupsResponse.PATH, MAX_TIMEOUT);
+    }
+
+    /** @param named gets the nodes that the responses name */
+    private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named, String path, Duration timeout) {
+        Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
+        Set<URI> asked = new HashSet<>();
+        List<URI> next = cluster.endpoints().withOtherNodes();
+        for (int round = 0; round < MAX_ROUNDS && !next.isEmpty(); round++) {
+            asked.addAll(next);
+            lists.putAll(listAtEach(next, path, timeout));
+            if (lists.isEmpty() && !listAtAny(lists, path)) {
+                break;
+            }
+            lists.values().forEach(list -> list.nodes()
+                    .forEach(node -> Endpoint.member(node).ifPresent(named::add)));
+            next = named.stream().filter(node -> !asked.contains(node)).toList();
+        }
+        cluster.endpoints().remember(named);
+        return lists;
+    }
+
+    public boolean hasGroups() {
+        cluster.requireOpen();
+        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        CompletableFuture<?>[] all = cluster.endpoints().all().stream()
+                .filter(node -> Endpoint.groupPath(node).isEmpty())
+                .map(node -> hasGroups(node).thenApply(first::complete))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(all).whenComplete((done, failure) -> first.complete(false));
+        return first.join();
+    }
+
+    /** A token for some groups may not list them, but the node asks it to name one. */
+    private CompletableFuture<Boolean> hasGroups(URI node) {
+        Duration timeout = Durations.min(cluster.timeout(), MAX_TIMEOUT);
+        return cluster.get(node, GroupsResponse.PATH, timeout)
+                .thenCompose(list -> list.code().equals("forbidden")
+                        ? cluster.get(node, StatusResponse.PATH, timeout)
+                                .thenApply(status -> status.code().equals("group-required"))
+                        : CompletableFuture.completedFuture(
+                                list.isFromNode() && list.json().has("groups")));
+    }
+
+    private Map<URI, GroupsResponse> listAtEach(List<URI> nodes, String path, Duration timeout) {
+        cluster.requireOpen();
+        Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
+        for (URI node : nodes) {
+            Deadline deadline = Deadline.in(Durations.min(cluster.timeout(), timeout));
+            responses.put(node, get(node, path, deadline).handle((response, failure) -> Optional.ofNullable(response)));
+        }
+        Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
+        responses.forEach((node, response) -> response.join()
+                .filter(NodeResponse::isFromNode)
+                .ifPresent(list -> lists.put(node, RecordJson.read(GroupsResponse.class, list.json()))));
+        return lists;
+    }
+
+    /** A request for a member that has missed its probe times out early, so a survey with a long timeout repeats it. */
+    private CompletableFuture<NodeResponse> get(URI node, String path, Deadline deadline) {
+        return cluster.get(node, path, deadline.timeout()).exceptionallyCompose(failure -> {
+            Duration left = deadline.left();
+            boolean isEarlyTimeout =
+                    failure.getCause() instanceof InterruptedIOException && left.compareTo(MAX_TIMEOUT) > 0;
+            return isEarlyTimeout ? get(node, path, Deadline.in(left)) : CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /** Retries until a node responds, or throws why none does. Returns false if that node has no groups. */
+    private boolean listAtAny(Map<URI, GroupsResponse> lists, String path) {
+        try {
+            NodeResponse list =
+                    AdminRequests.await(cluster.send(ClientRequest.get(path), Deadline.in(cluster.timeout())));
+            lists.put(list.from(), RecordJson.read(GroupsResponse.class, list.json()));
+            return true;
+        } catch (Refused refusal) {
+            if (refusal.code().equals("no-such-path")) {
+                return false;
+            }
+            throw refusal;
+        }
+    }
+
+    private Groups combine(Map<URI, GroupsResponse> lists, Optional<CatalogResponse> newest, Set<URI> silent) {
+        List<URI> unreachable = silent.stream().sorted().toList();
+        Map<String, Group> groups = running(lists);
+        // A node may have responded at two addresses.
+        List<Groups.Leftover> orphans = lists.values().stream()
+                .flatMap(list -> list.groups().stream()
+                        .filter(GroupsResponse.Group::orphan)
+                        .map(group -> new Groups.Leftover(group.name(), list.name())))
+                .distinct()
+                .toList();
+        if (newest.isEmpty()) {
+            return new Groups(List.copyOf(groups.values()), List.of(), orphans, unreachable);
+        }
+        CatalogResponse catalog = newest.get();
+        List<Groups.Leftover> leftovers = catalog.leftovers().stream()
+                .map(leftover ->
+                        new Groups.Leftover(leftover.group(), leftover.node().name()))
+                .toList();
+        leftovers.forEach(leftover -> groups.remove(leftover.group()));
+        Set<String> standbys = ids(catalog.nodes(), GroupNode::standby);
+        groups.replaceAll((name, fixed) -> withStandbys(fixed, standbys));
+        for (CatalogResponse.Group group : catalog.groups()) {
+            Optional<Groups.Move> move = group.move()
+                    .map(open -> new Groups.Move(open.from().name(), open.to().name()));
+            // The recovery of one group may have made a standby its voter.
+            Set<String> learners = new HashSet<>(standbys);
+            learners.removeAll(ids(group.members(), member -> member.voter().orElse(false)));
+            groups.put(
+                    group.name(),
+                    withStandbys(new Group(group.name(), group.kind(), nodes(group.members()), move), learners));
+        }
+        groups.remove(Groups.CATALOG);
+        List<Group> all = new ArrayList<>(groups.values());
+        all.add(withStandbys(
+                new Group(Groups.CATALOG, Groups.CATALOG, nodes(catalog.nodes()), Optional.empty()), standbys));
+        return new Groups(all, leftovers, orphans, unreachable);
+    }
+
+    private static Set<String> ids(List<GroupNode> nodes, Predicate<GroupNode> condition) {
+        return nodes.stream().filter(condition).map(GroupNode::id).collect(Collectors.toSet());
+    }
+
+    private static Group withStandbys(Group group, Set<String> ids) {
+        List<Node> members = new ArrayList<>();
+        List<Node> standbys = new ArrayList<>();
+        group.members().forEach(node -> (ids.contains(node.id()) ? standbys : members).add(node));
+        return new Group(group.name(), group.kind(), members, group.move(), standbys);
+    }
+
+    /** Returns the newest copy of the catalog among the nodes that respond; empty if they have none. */
+    Optional<CatalogResponse> newestCatalog() {
+        return newestCatalog(listAtAllNodes(new HashSet<>()));
+    }
+
+    private Optional<CatalogResponse> newestCatalog(Map<URI, GroupsResponse> lists) {
+        Optional<URI> newest = lists.entrySet().stream()
+                .filter(list -> list.getValue().catalogIndex().isPresent())
+                .max(Comparator.comparing(list -> list.getValue().catalogIndex().getAsLong()))
+                .map(Map.Entry::getKey);
+        newest.ifPresent(cluster.endpoints()::setLeader);
+        return newest.map(
+                node -> RecordJson.read(CatalogResponse.class, cluster.call(ClientRequest.get(CatalogResponse.PATH))));
+    }
+
+    /** Takes the members of each group from the node with the highest term, if possible from its leader. */
+    private static Map<String, Group> running(Map<URI, GroupsResponse> lists) {
+        Comparator<GroupsResponse.Group> newer = Comparator.comparing(GroupsResponse.Group::term)
+                .thenComparing(group -> group.role().equalsIgnoreCase(NodeStatuses.LEADER));
+        Map<String, GroupsResponse.Group> newest = new HashMap<>();
+        Map<String, List<Node>> hosts = new HashMap<>();
+        lists.forEach((node, list) -> list.groups().stream()
+                .filter(group -> !group.orphan())
+                .forEach(group -> {
+                    newest.merge(group.name(), group, BinaryOperator.maxBy(newer));
+                    hosts.computeIfAbsent(group.name(), unused -> new ArrayList<>())
+                            .add(new Node(node.toString(), node.toString(), node));
+                }));
+        Map<String, Group> groups = new TreeMap<>();
+        newest.forEach((name, group) -> {
+            List<Node> members = nodes(group.members());
+            groups.put(
+                    name,
+                    new Group(
+                            name,
+                            "",
+                            members.isEmpty() ? hosts.getOrDefault(name, members) : members,
+                            Optional.empty()));
+        });
+        return groups;
+    }
+
+    private static List<Node> nodes(List<GroupNode> nodes) {
+        // The name of a member ends with its group.
+        return nodes.stream()
+                .flatMap(node -> Endpoint.member(node.url())
+                        .map(url -> new Node(node.id(), node.name().replaceFirst("(?<!/)/[a-z0-9_-]+$", ""), url))
+                        .stream())
+                .toList();
+    }
+
+    /** Purges at every node that responds, and then throws if another one may still have a copy. */
+    public int purge(String name) {
+        // Listed first: a leftover that is gone by now has reached the trash.
+        Groups groups = list();
+        List<String> missed = new ArrayList<>();
+        Stream.concat(groups.leftovers().stream(), groups.orphans().stream())
+                .filter(leftover -> leftover.group().equals(name))
+                .forEach(leftover -> missed.add(leftover.node() + " has not deleted its copy yet"));
+        Set<URI> nodes = new TreeSet<>();
+        Set<URI> responding = listAtAllNodes(nodes).keySet();
+        if (responding.isEmpty()) {
+            throw new Refused("these nodes have no groups", "no-such-path", "name nodes that run with --groups");
+        }
+        nodes.removeAll(responding);
+        nodes.forEach(node -> missed.add(node + " does not respond"));
+        int purged = 0;
+        for (URI node : responding) {
+            try {
+                purged +=
+                        (int) Json.number(cluster.call(node, ClientRequest.delete("/api/v1/trash/" + name)), "purged");
+            } catch (Refused refusal) {
+                if (!refusal.code().equals("group-required")) {
+                    throw refusal;
+                }
+                missed.add(node + " cannot purge before release 1.3");
+            }
+        }
+        if (!missed.isEmpty()) {
+            throw new Refused(
+                    "copies of " + name + " may remain (" + purged + " were removed): " + String.join("; ", missed),
+                    "conflict",
+                    "repeat it when raft-client doctor finds no problem");
+        }
+        return purged;
+    }
+}

@@ -1,0 +1,548 @@
+package io.raftlite.client.doctor;
+
+import io.raftlite.client.ClusterStatus;
+import io.raftlite.client.ClusterStatus.Health;
+import io.raftlite.client.Examination.Finding;
+import io.raftlite.client.Groups;
+import io.raftlite.client.Members.Member;
+import io.raftlite.client.NodeStatus;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.StatusResponse;
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the problems of a cluster, worst first, in its nodes' reports. Every display of cluster health uses it. */
+public final class Diagnosis {
+    /** A follower learns of a commit with the next message, so it is always a few entries behind. */
+    private static final long UP_TO_DATE_LAG = 100;
+
+    private static final String FREE_SPACE = "free space there; the nodes then resume by themselves";
+    private static final String READ_LOG = ", and read its log";
+
+    /**
+     * What an examination of all groups adds to the diagnosis of one. It names the faults of whole nodes itself, once.
+     *
+     * @param explained the nodes that it has named as dead, as without their data, or as the host of a leftover
+     * @param lost the ids of the nodes that are dead or without their data
+     * @param growth how to get one more voter
+     * @param isMoving whether a move of the group is in progress, which has a learner
+     * @param standbys the ids of the standbys, which an examination of all groups knows even if they do not respond
+     */
+    record GroupContext(
+            String group,
+            Set<URI> explained,
+            List<String> lost,
+            Advice growth,
+            boolean isMoving,
+            List<String> standbys) {}
+
+    private final ClusterStatus status;
+    private final Optional<GroupContext> groupContext;
+    private final MemberAdvice change;
+    private final Optional<NodeStatus> leader;
+    private final List<StatusReport> reports;
+    private final List<Member> members;
+    private final List<Finding> findings = new ArrayList<>();
+    private boolean isServing;
+
+    private Diagnosis(
+            ClusterStatus status,
+            List<StatusReport> reports,
+            List<Member> members,
+            List<StatusReport> awaitingRestart,
+            Optional<GroupContext> groupContext) {
+        this.groupContext = groupContext;
+        this.change = new MemberAdvice(groupContext
+                .map(GroupContext::group)
+                .or(() -> status.nodes().stream().findFirst().map(node -> Endpoint.groupPath(node.url())
+                        .replace("/groups/", "")))
+                .orElse(""));
+        this.status = status;
+        this.leader = status.leader();
+        this.reports = reports;
+        this.members = members;
+        examineQuorum();
+        if (!awaitingRestart.isEmpty()) {
+            // These nodes look lost or foreign until then, and the advice for that would give up their data.
+            findings.clear();
+            findings.add(RecoveryFindings.of(awaitingRestart, reports));
+            return;
+        }
+        if (status.nodes().stream().anyMatch(NodeStatus::reachable)) {
+            // A refusal never ends by itself, and may mean that the node has the only copy of some data.
+            status.nodes().stream()
+                    .filter(node -> groupContext
+                            .filter(all -> all.explained.contains(node.url()))
+                            .isEmpty())
+                    .sorted(Comparator.comparing(node -> node.refusal().isEmpty()))
+                    .forEach(this::examineNode);
+        }
+        examineReports();
+    }
+
+    /**
+     * Judges nodes.
+     *
+     * @param reports their status responses; empty if only their status is known
+     * @param members the members of the newest configuration; empty if unknown
+     * @param awaitingRestart the status responses of the nodes that have yet to apply the plan of a recovery
+     */
+    public static ClusterStatus of(
+            List<NodeStatus> nodes,
+            List<StatusReport> reports,
+            List<Member> members,
+            List<StatusReport> awaitingRestart) {
+        Diagnosis diagnosis = new Diagnosis(
+                new ClusterStatus(nodes, Health.UNAVAILABLE, List.of()),
+                reports,
+                members,
+                awaitingRestart,
+                Optional.empty());
+        return new ClusterStatus(nodes, diagnosis.health(), diagnosis.findings);
+    }
+
+    /** Returns the findings of one group. They name nodes instead of members, so that equal ones of several groups can be merged. */
+    static List<Finding> of(ClusterStatus status, StatusAggregator aggregator, GroupContext groupContext) {
+        List<NodeStatus> nodes =
+                status.nodes().stream().map(NodeStatuses::ofNode).toList();
+        List<StatusReport> reports =
+                aggregator.reports().stream().map(StatusReport::ofNode).toList();
+        return new Diagnosis(
+                        new ClusterStatus(nodes, Health.UNAVAILABLE, List.of()),
+                        reports,
+                        aggregator.members(),
+                        aggregator.awaitingRestart(),
+                        Optional.of(groupContext))
+                .findings;
+    }
+
+    private Health health() {
+        return !isServing
+                ? Health.UNAVAILABLE
+                : findings.stream().anyMatch(Finding::isProblem) ? Health.DEGRADED : Health.HEALTHY;
+    }
+
+    /** Returns the first problem, or else the first remark, in a sentence with the health of the cluster. */
+    public static Advice verdict(ClusterStatus status) {
+        List<Finding> findings = status.findings();
+        String leads = status.leader()
+                .map(node -> node.name() + " leads in term " + node.term())
+                .orElse("");
+        if (findings.isEmpty()) {
+            int nodes = status.nodes().size();
+            return Advice.of(
+                    "healthy: ",
+                    leads,
+                    nodes == 1 ? ", the only node is" : ", all " + nodes + " nodes are",
+                    " up to date");
+        }
+        List<Finding> problems = findings.stream().filter(Finding::isProblem).toList();
+        Finding first = problems.isEmpty() ? findings.get(0) : problems.get(0);
+        int others = problems.size() - 1;
+        String more = "; " + DisplayText.count(others, "more problem") + ": ";
+        return switch (status.health()) {
+            case HEALTHY -> Advice.of("healthy: ", leads, ", and ", first.what());
+            case DEGRADED ->
+                Advice.of(
+                        "degraded: ",
+                        leads,
+                        ", but ",
+                        first.what(),
+                        "; ",
+                        Findings.advice(first),
+                        others == 0 ? "" : Advice.of(more, Advice.EXAMINE));
+            case UNAVAILABLE -> Advice.of(first.what(), "; ", Findings.advice(first));
+        };
+    }
+
+    private void problem(String what, Object... advice) {
+        findings.add(Findings.of(true, what, Advice.of(advice)));
+    }
+
+    private void remark(String what, Object... advice) {
+        findings.add(Findings.of(false, what, Advice.of(advice)));
+    }
+
+    private void examineQuorum() {
+        List<NodeStatus> voters =
+                status.nodes().stream().filter(NodeStatus::voter).toList();
+        List<NodeStatus> distant =
+                status.nodes().stream().filter(NodeStatus::isVouchedFor).toList();
+        List<NodeStatus> down = voters.stream()
+                .filter(node -> node.isHalted() || (!node.reachable() && !node.isVouchedFor()))
+                .toList();
+        List<NodeStatus> full = voters.stream().filter(NodeStatus::diskFull).toList();
+        List<NodeStatus> refused =
+                voters.stream().filter(node -> hasLostData(node, members)).toList();
+        List<NodeStatus> halted = voters.stream().filter(NodeStatus::isHalted).toList();
+        int quorum = voters.size() / 2 + 1;
+        int responding = voters.size() - down.size();
+        String count = responding + " of " + voters.size() + " voters respond, " + quorum + " are needed";
+        if (status.nodes().stream().noneMatch(NodeStatus::reachable)) {
+            Optional<NodeStatus> running = status.nodes().stream()
+                    .filter(node -> UnreachableReason.of(node) != UnreachableReason.STOPPED)
+                    .findFirst();
+            problem(
+                    running.map(node -> UnreachableReason.of(node).summary(node))
+                                    .orElse("no node responds") + ": "
+                            + status.nodes().stream()
+                                    .map(node -> name(node) + ": " + node.problem())
+                                    .collect(Collectors.joining("; ")),
+                    running.map(node -> UnreachableReason.of(node).advice())
+                            .orElse(Advice.of("start the nodes, or give other addresses: ", Advice.ENDPOINTS)));
+        } else if (responding < quorum && !halted.isEmpty()) {
+            problem(
+                    "the quorum is lost: " + halted.size() + " of " + voters.size() + " voters "
+                            + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
+                            + haltReason(halted.get(0)),
+                    down.stream().allMatch(this::awaitsSpace) ? FREE_SPACE : "fix the cause, and " + startAdvice(down));
+        } else if (responding < quorum && leader.isEmpty() && !moved().isEmpty()) {
+            problem(
+                    "the quorum is lost: " + count + ", and "
+                            + moved().stream().map(StatusReport::name).collect(Collectors.joining(" and "))
+                            + " has another address now",
+                    "if the others have moved, too, restart each with the new addresses in --peers; if not, "
+                            + startAdvice(down));
+        } else if (responding < quorum) {
+            problem(
+                    leader.map(node -> node.name() + " leads without a quorum: ")
+                                    .orElse("the quorum is lost: ")
+                            + count,
+                    startAdvice(down));
+            remark(
+                    "the others can continue without " + names(down) + ", but lose what only these have",
+                    "only if their disks are lost: ",
+                    recovery(down));
+        } else if (leader.isEmpty() && responding - full.size() < quorum) {
+            problem("there is no leader, because the disk is full at " + names(full), FREE_SPACE);
+        } else if (leader.isEmpty() && responding - refused.size() < quorum) {
+            problem(
+                    "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
+                    down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
+                    "; if that is impossible: ",
+                    recovery(Stream.concat(down.stream(), refused.stream()).toList()));
+        } else if (leader.isEmpty() && moved().size() > 1) {
+            problem(
+                    "there is no leader, because several members have other addresses now, and do not find each other",
+                    "restart each of them with the new ones: --peers "
+                            + moved().stream()
+                                    .map(node -> node.id() + "=" + node.ownUrl())
+                                    .collect(Collectors.joining(",")));
+        } else if (leader.isEmpty()) {
+            problem(
+                    "there is no leader, although enough voters respond: " + responding + " of " + voters.size(),
+                    "check again in a moment, because an election may be in progress; if there is still no leader,"
+                            + " check that the nodes can reach each other");
+        } else {
+            isServing = true;
+            if (!distant.isEmpty()) {
+                remark(
+                        "the cluster takes commands, but this program cannot reach " + names(distant),
+                        "to examine all members, run this on a machine that can reach them");
+            } else if (!down.isEmpty() && responding == quorum && groupContext.isEmpty()) {
+                problem(
+                        "the quorum is at risk: " + count + "; one more failure stops the cluster",
+                        startAdvice(down) + ", or replace it: ",
+                        change.replace(down.get(0).id()));
+            }
+        }
+    }
+
+    /** Returns whether the members of a group refuse a node because its data is lost or old. */
+    static boolean hasLostData(NodeStatus node, List<Member> members) {
+        return members.stream().anyMatch(member -> member.id().equals(node.id()) && MemberLists.hasLostData(member));
+    }
+
+    /** A recovery needs every member that is not called lost, so the learners that are down count too. */
+    private Advice recovery(List<NodeStatus> voters) {
+        Stream<NodeStatus> learners =
+                status.nodes().stream().filter(node -> !node.voter() && !node.reachable() && !node.isVouchedFor());
+        List<NodeStatus> missing = Stream.concat(voters.stream(), learners).toList();
+        // A node that has only not opened this group runs, and a recovery refuses to call it lost.
+        List<NodeStatus> gone = missing.stream()
+                .filter(node -> UnreachableReason.of(node) != UnreachableReason.NOT_OPENED)
+                .toList();
+        List<String> lost = groupContext.map(GroupContext::lost).orElse(List.of());
+        Stream<String> ids =
+                (gone.isEmpty() && lost.isEmpty() ? missing : gone).stream().map(NodeStatus::id);
+        return MemberAdvice.recover(Stream.concat(ids, lost.stream())
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .sorted()
+                .toList());
+    }
+
+    private static String startAdvice(List<NodeStatus> down) {
+        boolean isSuspended = down.stream().allMatch(node -> UnreachableReason.of(node) == UnreachableReason.SUSPENDED);
+        String start = down.stream().anyMatch(NodeStatus::isHalted) ? "restart " : "start ";
+        return (isSuspended ? "look at the processes of " : start) + names(down);
+    }
+
+    private boolean awaitsSpace(NodeStatus node) {
+        return report(node).filter(own -> own.response().awaitsSpace()).isPresent();
+    }
+
+    private String haltReason(NodeStatus node) {
+        return report(node).map(StatusReport::halted).orElse("its log says why");
+    }
+
+    /** Returns the nodes whose own addresses differ from those in the configuration. */
+    private List<StatusReport> moved() {
+        return reports.stream()
+                .filter(report -> members.stream()
+                        .anyMatch(member ->
+                                member.id().equals(report.id()) && !member.url().equals(report.ownUrl())))
+                .toList();
+    }
+
+    private static String names(List<NodeStatus> nodes) {
+        return nodes.stream().map(Diagnosis::name).collect(Collectors.joining(" and "));
+    }
+
+    static String name(NodeStatus node) {
+        String url = node.url().toString();
+        return node.name().equals(url) ? url : node.name() + " (" + url + ")";
+    }
+
+    private void examineNode(NodeStatus node) {
+        String name = node.name();
+        if (node.problem().startsWith(NodeStatuses.LEFT_BEHIND)) {
+            problem(
+                    name(node) + " " + node.problem(),
+                    "stop it, and keep its directory; to add it as a new member, start it with --join and a new --data"
+                            + " directory");
+            return;
+        }
+        if (NodeStatuses.isForeign(node)) {
+            problem(
+                    name(node) + " " + node.problem(),
+                    "leave it out of ",
+                    Advice.ENDPOINTS,
+                    "; to move it to this cluster, remove it from its"
+                            + " own cluster first, then start it with --join and a new --data directory; keep the"
+                            + " old directory");
+            return;
+        }
+        if (node.isHalted()) {
+            problem(
+                    name(node) + " has halted: " + haltReason(node),
+                    awaitsSpace(node)
+                            ? "free space on its disk; it then resumes by itself"
+                            : "fix the cause, and restart it; its log has more");
+            return;
+        }
+        if (UnreachableReason.of(node) == UnreachableReason.NOT_OPENED) {
+            problem(name(node) + " runs, but has not opened the group", UnreachableReason.NOT_OPENED.advice());
+        } else if (!node.reachable() && !node.isVouchedFor()) {
+            boolean isDistant = status.nodes().stream().anyMatch(NodeStatus::isVouchedFor);
+            problem(
+                    name(node) + " does not respond"
+                            + leader.filter(witness -> isDistant)
+                                    .map(witness -> " the leader " + witness.name())
+                                    .orElse(": " + node.problem()),
+                    UnreachableReason.of(node).advice());
+        }
+        if (node.diskFull() && groupContext.isEmpty()) {
+            findings.add(NodeFindings.fullDisk(
+                    name, report(node).map(StatusReport::directory).orElse("")));
+        }
+        if (node.problem().equals(NodeStatuses.TOO_SMALL)) {
+            problem(
+                    "the heap of " + name + " is too small for the store, so it gets no vote",
+                    "restart it with as large a heap as the voters have: java -Xmx");
+        } else if (node.reachable() && !node.problem().isEmpty()) {
+            problem(
+                    node.problem().equals(NodeStatuses.MEMORY_SCARCE)
+                            ? "the store is nearly full, so " + name
+                                    + " lets a client whose keys take half of it only delete; the log has its name"
+                            : "the store has reached the memory limit of " + name + " or of another member",
+                    "delete keys, or restart every node with a larger heap: java -Xmx");
+        }
+        if (!node.refusal().isEmpty()) {
+            problem(
+                    "messages to or from " + name(node) + " are refused: " + node.refusal(),
+                    hasLostData(node, members)
+                            ? Advice.of(
+                                    "to remove it and add it again: ",
+                                    change.remove(node.id()),
+                                    ", then ",
+                                    change.add(node.id(), node.url().toString()))
+                            : "do what this sentence says; the log of " + name + " has more");
+        } else if (node.reachable()) {
+            examineRole(node);
+        }
+    }
+
+    private Optional<StatusReport> report(NodeStatus node) {
+        return reports.stream().filter(own -> own.id().equals(node.id())).findFirst();
+    }
+
+    private void examineRole(NodeStatus node) {
+        Optional<StatusReport> report = report(node);
+        String unready = report.flatMap(own -> own.response().unready()).orElse("");
+        String name = node.name();
+        if (leader.isPresent() && node.role().equals(NodeStatuses.REMOVED)) {
+            problem(
+                    name(node) + " was removed, but still runs",
+                    change.retire(node.id()),
+                    ", or add it again: ",
+                    change.add(node.id(), node.url().toString()));
+        } else if (report.filter(own -> own.response().parked()).isPresent()) {
+            problem(
+                    name + " is parked: it takes no part in elections",
+                    "check whether it was removed: ",
+                    change.list(),
+                    "; if so, ",
+                    change.retire(node.id()));
+        } else if (leader.isPresent() && !follows(node, leader.get())) {
+            problem(
+                    name + " does not follow the leader " + leader.get().name() + ": it is a " + node.role()
+                            + " in term " + node.term(),
+                    "check its connection to " + leader.get().name() + READ_LOG);
+        } else if (leader.isPresent() && !unready.isEmpty()) {
+            problem(name + " is not ready: " + unready, "check its connection to the leader" + READ_LOG);
+        } else if (status.lag(node) > UP_TO_DATE_LAG && !NodeStatuses.isCatchingUp(node)) {
+            problem(
+                    name(node) + " is " + status.lag(node) + " entries behind",
+                    "wait; if it does not catch up, check its disk and its network");
+        }
+    }
+
+    public static boolean follows(NodeStatus node, NodeStatus leader) {
+        return node.id().equals(leader.id())
+                || (!NodeStatuses.isElecting(node)
+                        && !node.role().equals(NodeStatuses.LEADER)
+                        && node.leaderId().equals(leader.id()));
+    }
+
+    private void examineReports() {
+        for (StatusReport report : reports) {
+            boolean isListed =
+                    status.nodes().stream().anyMatch(node -> node.url().equals(report.url()));
+            if (!report.isReachable()
+                    && !isListed
+                    && groupContext.isEmpty()
+                    && UnreachableReason.of(report.status()) != UnreachableReason.NOT_OPENED) {
+                remark(
+                        report.name() + " does not respond, and is not the address of a member",
+                        "leave it out of ",
+                        Advice.ENDPOINTS);
+            }
+            findings.addAll(NodeFindings.of(report));
+        }
+        members.forEach(this::examineMember);
+        if (groupContext.isEmpty()) {
+            findings.addAll(NodeFindings.ofMachines(reports));
+        }
+        examineConfiguration();
+        if (groupContext.isEmpty()) {
+            findings.addAll(NodeFindings.ofFounders(reports));
+            SecurityFindings.findings(reports, Instant.now()).stream()
+                    .filter(Finding::isProblem)
+                    .forEach(findings::add);
+        }
+    }
+
+    private void examineMember(Member member) {
+        String id = member.id();
+        String name = status.nodes().stream()
+                .filter(node -> node.id().equals(id))
+                .map(Diagnosis::name)
+                .findFirst()
+                .orElse(id);
+        if (leader.isPresent()) {
+            moved().stream()
+                    .filter(report -> report.id().equals(id))
+                    .forEach(moved -> problem(
+                            name + " has another address now: " + moved.ownUrl(), change.move(id, moved.ownUrl())));
+        }
+        if (member.installing()) {
+            remark(name + " is receiving a snapshot", "wait until it is complete");
+        }
+        if (member.kind().equals("joining")) {
+            remark(
+                    name + " is joining, and will vote once it has caught up"
+                            + (member.waitsFor().isEmpty() ? "" : ": " + member.waitsFor()),
+                    "wait; to cancel this: ",
+                    change.remove(id));
+        } else if (member.kind().equals("learner")
+                && !isStandby(id)
+                && !isCatalogWithEnoughVoters()
+                // A learner that does not respond may be a standby, and could not vote anyway.
+                && status.nodes().stream().anyMatch(node -> node.id().equals(id) && node.reachable())
+                && groupContext.filter(GroupContext::isMoving).isEmpty()) {
+            remark(
+                    name + " is a learner: it receives all entries, but does not vote",
+                    "to make it a voter: ",
+                    change.promote(id));
+        }
+    }
+
+    /** A node hosts groups without a vote in the catalog, so the learners of a large cluster are intended. */
+    private boolean isCatalogWithEnoughVoters() {
+        return change.group().equals(Groups.CATALOG)
+                && members.stream().filter(Member::isVoter).count() >= PlacementAdvice.ENOUGH_VOTERS;
+    }
+
+    private boolean isStandby(String id) {
+        return groupContext.filter(all -> all.standbys.contains(id)).isPresent()
+                || reports.stream()
+                        .anyMatch(report ->
+                                report.id().equals(id) && report.response().standby());
+    }
+
+    private String join(Member contact) {
+        StatusResponse status = reports.stream()
+                .filter(report -> report.id().equals(contact.id()))
+                .map(StatusReport::response)
+                .findFirst()
+                .orElse(StatusResponse.NONE);
+        String zone = status.zone().isEmpty() ? "" : MemberAdvice.ANY_ZONE;
+        return MemberAdvice.join(contact.url(), status, /* hasGroups= */ false, zone);
+    }
+
+    private static String failures(long evenVoters) {
+        long tolerated = evenVoters / 2 - 1;
+        return tolerated == 0 ? "no failure" : tolerated == 1 ? "one failure" : tolerated + " failures";
+    }
+
+    private void examineConfiguration() {
+        boolean isJoint = reports.stream()
+                .filter(report -> leader.isEmpty() || report.status().isLeader())
+                .anyMatch(report -> report.response().joint());
+        if (isJoint) {
+            problem(
+                    "a change of members is not complete: the configuration is still joint",
+                    "start the members that do not respond: the change needs a majority of the old and of the new"
+                            + " members");
+        }
+        long voters = members.stream().filter(Member::isVoter).count();
+        if (voters == 1 && reports.stream().anyMatch(report -> report.recoveries() > 0)) {
+            problem(
+                    "one member is left since the recovery: if its disk fails, everything is lost",
+                    groupContext
+                            .map(GroupContext::growth)
+                            .orElseGet(() -> Advice.of("add two new ones: " + join(members.get(0)))));
+        }
+        if (voters > 0 && voters % 2 == 0 && !isJoint) {
+            // Only two voters are a problem: four tolerate as many failures as three.
+            findings.add(Findings.of(
+                    voters == 2,
+                    voters + " voters tolerate " + failures(voters) + "; " + (voters + 1) + " tolerate "
+                            + (voters == 2 ? "one" : voters / 2),
+                    groupContext
+                            .map(GroupContext::growth)
+                            .orElse(Advice.of(
+                                    "add one: ", change.add("ID", "URL"), ", or remove one: ", change.remove("ID")))));
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftlite.client.doctor;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.Members.Member;
+import io.raftlite.client.NodeStatus;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The response of one node to the request for its status, or the reason why there is none.
+ *
+ * @param status the status for the public interface
+ * @param members the members of its configuration
+ * @param response what the node has sent; {@link StatusResponse#NONE} if it does not respond
+ * @param halted why the node has halted; empty if it runs
+ * @param receivedAt when the response came, by the clock of this machine
+ */
+public record StatusReport(
+        NodeStatus status, List<Member> members, StatusResponse response, String halted, Instant receivedAt) {
+    /** Assumed for a node that reports no version. */
+    private static final String FIRST_RELEASE = "1.0";
+
+    public static StatusReport unreachable(URI endpoint, String problem) {
+        return new StatusReport(
+                NodeStatuses.unreachable(endpoint, problem), List.of(), StatusResponse.NONE, "", Instant.now());
+    }
+
+    public static StatusReport of(URI endpoint, JsonObject json) {
+        StatusResponse response = RecordJson.read(StatusResponse.class, json);
+        List<Member> members = MemberLists.list(response.members());
+        boolean votes = members.stream()
+                .filter(member -> member.id().equals(response.id()))
+                .allMatch(StatusReport::hasVote);
+        String halted = json.has("halted") ? response.halted().orElse("") : haltOfRelease11(response);
+        String memory = response.store().map(store -> memory(store, votes)).orElse("");
+        NodeStatus status = new NodeStatus(
+                endpoint,
+                response.id(),
+                response.name().isEmpty() ? endpoint.toString() : response.name(),
+                votes,
+                true,
+                halted.isEmpty() ? memory : NodeStatuses.HALTED,
+                response.role().toLowerCase(Locale.ROOT),
+                response.term(),
+                response.commitIndex(),
+                response.appliedIndex(),
+                response.leader().map(LeaderInfo::id).orElse(""),
+                "",
+                response.diskFull(),
+                response.slow().map(why -> "is slow: " + why).orElseGet(() -> progress(response.snapshot())),
+                response.version().isEmpty() ? FIRST_RELEASE : response.version());
+        return new StatusReport(status, members, response, halted, Instant.now());
+    }
+
+    /** Release 1.1 has no field for a halt. Its halted node says in a sentence that it is about to stop, and knows no leader. */
+    private static String haltOfRelease11(StatusResponse response) {
+        boolean hasHalted = response.unready().orElse("").equals("the node is about to stop")
+                && response.leader().isEmpty();
+        return hasHalted ? "it was stopped, or its log says why" : "";
+    }
+
+    private static String memory(StatusResponse.Store store, boolean votes) {
+        if (!votes && store.heapTooSmall()) {
+            return NodeStatuses.TOO_SMALL;
+        }
+        return store.memoryFull() ? "memory full" : store.memoryScarce() ? NodeStatuses.MEMORY_SCARCE : "";
+    }
+
+    private static String progress(StatusResponse.Snapshot snapshot) {
+        if (snapshot.receiving().isPresent()) {
+            StatusResponse.Receiving receiving = snapshot.receiving().get();
+            return NodeStatuses.RECEIVES + receiving.index() + " from " + receiving.from() + ": " + receiving.bytes()
+                    + (receiving.totalBytes() > 0 ? " of " + receiving.totalBytes() : "") + " bytes";
+        }
+        return snapshot.savingBytes().isPresent()
+                ? "saves a snapshot: " + snapshot.savingBytes().getAsLong() + " bytes so far"
+                : "";
+    }
+
+    /** Returns whether a member votes now; a joining one does not yet, and a leaving one still does. */
+    static boolean hasVote(Member member) {
+        return member.isVoter() || member.kind().equals("leaving");
+    }
+
+    /** See {@link NodeStatuses#ofNode}. */
+    StatusReport ofNode() {
+        return new StatusReport(NodeStatuses.ofNode(status), members, response, halted, receivedAt);
+    }
+
+    /** Returns the data directory of the node, which has that of a group in {@code groups/NAME}; empty if unknown. */
+    String directory() {
+        String own = response.disk().map(StatusResponse.Disk::directory).orElse("");
+        String group = Endpoint.groupPath(ownUrl());
+        return own.replace('\\', '/').endsWith(group) ? own.substring(0, own.length() - group.length()) : own;
+    }
+
+    /** Returns the node's own address; the one used to reach it if it sends none. */
+    public URI ownUrl() {
+        return Endpoint.member(response.url()).orElse(url());
+    }
+
+    String clusterId() {
+        return response.clusterId();
+    }
+
+    /** Returns how often its cluster was recovered from a lost majority. */
+    long recoveries() {
+        return response.recoveries();
+    }
+
+    public boolean isReachable() {
+        return status.reachable();
+    }
+
+    public String id() {
+        return status.id();
+    }
+
+    String name() {
+        return status.name();
+    }
+
+    public URI url() {
+        return status.url();
+    }
+}

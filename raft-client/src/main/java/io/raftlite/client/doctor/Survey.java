@@ -1,0 +1,6 @@
+package io.raftlite.client.doctor;
+
+import io.raftlite.client.ClusterStatus;
+
+/** The reports of a group's members, and the status that follows from them. */
+public record Survey(StatusAggregator aggregator, ClusterStatus status) {}
