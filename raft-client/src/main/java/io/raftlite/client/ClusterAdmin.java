@@ -5,12 +5,16 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.admin.AdminRequests;
 import io.raftlite.client.admin.BackupClient;
+import io.raftlite.client.admin.BackupSet;
 import io.raftlite.client.admin.BugReportWriter;
 import io.raftlite.client.admin.DataComparison;
 import io.raftlite.client.admin.GroupChanges;
 import io.raftlite.client.admin.GroupMover;
 import io.raftlite.client.admin.GroupRequests;
+import io.raftlite.client.admin.GroupsBackup;
+import io.raftlite.client.admin.GroupsRestore;
 import io.raftlite.client.admin.MemberChanges;
+import io.raftlite.client.admin.NodeRemoval;
 import io.raftlite.client.admin.PlacementRequests;
 import io.raftlite.client.admin.RecoveryRequests;
 import io.raftlite.client.admin.StatusCollector;
@@ -509,9 +513,9 @@ public final class ClusterAdmin {
         return new GroupChanges(cluster).create(name, kind, nodes, wait);
     }
 
-    /** Creates a group with this many voters, on the nodes that {@link #chooseNodes} returns. It can be repeated. */
+    /** Creates a group with this many voters, which a node chooses by the rules of {@link #chooseNodes}. It can be repeated. */
     public boolean createGroup(String name, String kind, int replicas, Duration wait) {
-        return createGroup(name, kind, chooseNodes(name, kind, replicas), wait);
+        return new GroupChanges(cluster).create(Endpoint.requireGroup(name), kind, requireReplicas(replicas), wait);
     }
 
     /**
@@ -521,10 +525,14 @@ public final class ClusterAdmin {
      * @throws Refused with the code {@code invalid-change} if too few nodes can take it, or it has another number of voters
      */
     public List<String> chooseNodes(String name, String kind, int replicas) {
+        return PlacementRequests.chooseNodes(cluster, Endpoint.requireGroup(name), kind, requireReplicas(replicas));
+    }
+
+    private static int requireReplicas(int replicas) {
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas " + replicas + " must be 1 or more");
         }
-        return PlacementRequests.chooseNodes(cluster, Endpoint.requireGroup(name), kind, replicas);
+        return replicas;
     }
 
     /**
@@ -562,11 +570,34 @@ public final class ClusterAdmin {
 
     /**
      * Plans the moves that take the votes of a node in created groups to other nodes, by the rules of {@link #planRebalance}. It
-     * changes nothing. The node may be down. After the moves, {@link #remove} it from the groups that still have it, and from
-     * {@link Groups#CATALOG} last.
+     * changes nothing. The node may be down. {@link #removeNode} makes these moves, and then removes the node.
      */
     public MovePlan planRemoval(String node) {
         return PlacementRequests.of(cluster).remove(node);
+    }
+
+    /**
+     * Removes a node from all groups, and from the cluster. Its votes in created groups move to other nodes first, so these groups
+     * keep their number of voters unless no node can take them, or this is {@link #forced()}. The node may be down. After a failure,
+     * call this again to continue.
+     *
+     * @param wait how long the move of each group may take
+     * @param steps gets a sentence for people about each step, on the calling thread
+     * @return the groups that it has left
+     * @throws Refused with the code {@code no-such-node} if no group has it
+     */
+    public SortedSet<String> removeNode(String node, Duration wait, Consumer<String> steps)
+            throws InterruptedException {
+        requireGroups("remove()");
+        return new NodeRemoval(changes, node, steps).remove(wait);
+    }
+
+    /** Does what {@link #replace} does in every group of a node; otherwise like {@link #removeNode}. The new node must run. */
+    public SortedSet<String> replaceNode(String old, String id, URI url, Duration wait, Consumer<String> steps)
+            throws InterruptedException {
+        URI address = MemberChanges.normalized(url);
+        requireGroups("replace()");
+        return new NodeRemoval(changes, old, steps).replace(MemberChanges.requireId(id), address, wait);
     }
 
     /**
@@ -622,5 +653,49 @@ public final class ClusterAdmin {
      */
     public Restored restore(Path file) throws IOException {
         return new BackupClient(cluster, changes.transfers()).restore(file, changes.isForced());
+    }
+
+    /**
+     * Saves each group to a file in a directory, at its own moment, beside a list of the groups. A group that fails does not stop
+     * the others; the first failure is thrown at the end.
+     *
+     * <p>Without a catalog, a group is left out if all its nodes are {@linkplain Groups#unreachable down}. No progress is reported.
+     *
+     * @param options as for {@link #backup(Path, CopyOption...)}
+     * @return the backups by group
+     */
+    public SortedMap<String, Backup> backupGroups(Path directory, CopyOption... options) throws IOException {
+        requireGroups("backup()");
+        return GroupsBackup.begin(cluster, listGroups(), directory, options).saveAll();
+    }
+
+    /**
+     * Restores each group from its backup with the highest index, and creates the groups that are missing. A group with other data
+     * needs {@link #forced()}. A group that fails does not stop the others; the first failure is thrown at the end. No progress
+     * is reported.
+     *
+     * @param paths a directory of {@link #backupGroups}, or those of the scheduled backups of all nodes; also files to choose in them
+     * @return the names of the groups
+     * @throws Refused with the code {@code bad-backup} if a group has no good backup, or several; nothing is restored then
+     */
+    public SortedSet<String> restoreGroups(List<Path> paths) throws IOException {
+        if (paths.isEmpty()) {
+            throw new IllegalArgumentException("give at least one directory of backups");
+        }
+        requireGroups("restore()");
+        return new GroupsRestore(cluster, BackupSet.read(paths), changes.isForced()).restoreAll();
+    }
+
+    private void requireGroups(String instead) {
+        // The list waits for a node to respond, and fails if none does.
+        if (!hasGroups() && listGroups().all().isEmpty()) {
+            throw new Refused("these nodes have no groups", "no-such-path", "call ClusterAdmin." + instead);
+        }
+    }
+
+    /** For this library only. */
+    @SuppressWarnings("exports")
+    public AdminRequests requests() {
+        return cluster;
     }
 }

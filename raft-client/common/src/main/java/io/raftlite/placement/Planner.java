@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Chooses the nodes of run-time groups. A group keeps its number of voters. A new replica goes only to a node that is up, is no
@@ -111,8 +112,7 @@ public final class Planner {
             }
             return voters;
         }
-        Group group = new Group(name, "", kind, 0, 0, List.of(), Optional.empty());
-        List<String> nodes = planner.add(planner.placement(group), replicas);
+        List<String> nodes = planner.addGroup(name, kind, replicas, node -> false);
         if (nodes.size() < replicas) {
             throw new IllegalArgumentException("the group " + name + " needs " + replicas + " nodes, but only "
                     + nodes.size() + " of " + cluster.nodes().size() + " are up, are no standby, can run the kind "
@@ -133,9 +133,26 @@ public final class Planner {
         return zonesUp < replicas && !cluster.isAllUp() && planner.find(name).isEmpty();
     }
 
+    /**
+     * Returns the ids of the voters of a group that does not exist yet; fewer than {@code count} if no other node can take it.
+     *
+     * @param isPreferred accepts the ids of nodes that are taken first among those that are equally good for the zones
+     */
+    public List<String> addGroup(String name, String kind, int count, Predicate<String> isPreferred) {
+        Group group = new Group(name, "", kind, 0, 0, List.of(), Optional.empty());
+        return add(placement(group), count, node -> true, isPreferred);
+    }
+
     /** Returns the ids of further voters for a run-time group; fewer than {@code count} if no other node can take it. */
     public List<String> addVoters(String group, int count) {
-        return find(group).map(placement -> add(placement, count)).orElse(List.of());
+        return addVoters(group, count, node -> true, node -> false);
+    }
+
+    /** Like {@link #addVoters(String, int)}, among some nodes, and with a preference as in {@link #addGroup}. */
+    public List<String> addVoters(String group, int count, Predicate<String> isAllowed, Predicate<String> isPreferred) {
+        return find(group)
+                .map(placement -> add(placement, count, isAllowed, isPreferred))
+                .orElse(List.of());
     }
 
     private Optional<Placement> find(String group) {
@@ -144,12 +161,15 @@ public final class Planner {
                 .findAny();
     }
 
-    private List<String> add(Placement placement, int count) {
+    private List<String> add(
+            Placement placement, int count, Predicate<String> isAllowed, Predicate<String> isPreferred) {
         List<String> added = new ArrayList<>();
         while (added.size() < count) {
             Optional<Host> best = hosts.values().stream()
-                    .filter(placement::mayAdd)
+                    .filter(host ->
+                            placement.mayAdd(host) && isAllowed.test(host.node().id()))
                     .min(Comparator.comparingInt(placement::votersInZoneOf)
+                            .thenComparing(host -> !isPreferred.test(host.node().id()))
                             // A drained node is about to stop, or is being emptied, and so has the fewest groups.
                             .thenComparing(host -> host.node().drained())
                             .thenComparingInt(Host::groups));

@@ -111,6 +111,11 @@ public interface AdminRequests extends AutoCloseable {
         }
     }
 
+    /** Blocks for a short time, also if the thread is interrupted. */
+    default void pause(Duration time) {
+        CompletableFuture.runAsync(() -> {}, after(time)).join();
+    }
+
     /** Returns the status of one node; {@link StatusResponse#NONE} if it does not respond. */
     default CompletableFuture<StatusResponse> status(URI node) {
         return StreamingCall.status(get(node, StatusResponse.PATH, timeout()));

@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -31,7 +30,7 @@ import java.util.function.Supplier;
  */
 public record GroupChanges(AdminRequests cluster) {
 
-    private static final long POLL_NANOS = 200_000_000;
+    private static final Duration POLL = Duration.ofMillis(200);
 
     public boolean create(String name, String kind, Collection<String> nodes, Duration wait) {
         JsonObject body = Json.of("kind", kind);
@@ -40,6 +39,21 @@ public record GroupChanges(AdminRequests cluster) {
             nodes.forEach(on::add);
             body.add("on", on);
         }
+        return create(name, body, wait);
+    }
+
+    /** Lets a node choose the voters, because it knows of the creates that run at the same time. */
+    public boolean create(String name, String kind, int replicas, Duration wait) {
+        JsonObject body = Json.of("kind", kind);
+        body.addProperty("replicas", replicas);
+        try {
+            return create(name, body, wait);
+        } catch (RaftClientException.InvalidCommand unknownToRelease12) {
+            return create(name, kind, PlacementRequests.chooseNodes(cluster, name, kind, replicas), wait);
+        }
+    }
+
+    private boolean create(String name, JsonObject body, Duration wait) {
         Deadline deadline = Deadline.in(wait);
         Deadline retries = Deadline.in(cluster.timeout());
         while (true) {
@@ -84,7 +98,7 @@ public record GroupChanges(AdminRequests cluster) {
             if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
                 return false;
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            cluster.pause(POLL);
         }
         return true;
     }
@@ -110,7 +124,7 @@ public record GroupChanges(AdminRequests cluster) {
         return ClientRequest.post(pathWithId(name, id), body).repeatable();
     }
 
-    /** @param mustExist whether to fail if there is neither the group nor a copy that an earlier delete has left */
+    /** Deletes a group. With {@code mustExist}, it fails if there is neither the group nor a copy that an earlier delete has left. */
     public boolean delete(String name, boolean mustExist, Duration wait) {
         Deadline deadline = Deadline.in(wait);
         CatalogResponse.Entry target = read(name, this::newestCatalog);

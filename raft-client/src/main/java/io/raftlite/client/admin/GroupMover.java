@@ -1,11 +1,14 @@
 package io.raftlite.client.admin;
 
+import io.raftlite.client.MovePlan;
 import io.raftlite.client.MovePlan.Move;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Durations;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.RecordJson;
@@ -24,6 +27,9 @@ import java.util.function.Consumer;
 
 /** Makes the moves of a plan: a few groups at a time, and the moves of one group in turn. It runs on the thread of its caller. */
 public final class GroupMover {
+    /** A node downloads two snapshots at a time, so more would mostly wait. */
+    public static final int PARALLEL = 4;
+
     /** A move that has begun. Its request is repeated until a node responds that it is done. */
     private record Begun(Move move, String groupId, Deadline deadline) {}
 
@@ -45,6 +51,26 @@ public final class GroupMover {
         this.changes = new GroupChanges(cluster);
         this.wait = wait;
         this.waiting = new ArrayList<>(moves);
+    }
+
+    /** Makes the moves of a plan, says a sentence about each, and returns those that were made. */
+    public static List<Move> makeAll(
+            AdminRequests cluster, MovePlan plan, int parallel, Duration wait, Consumer<String> notes)
+            throws InterruptedException {
+        List<Move> made = new ArrayList<>();
+        try {
+            new GroupMover(cluster, plan.moves(), wait).run(parallel, move -> {
+                made.add(move);
+                notes.accept("group " + move.group() + ": moved from "
+                        + move.from().name() + " to " + move.to().name() + " (" + made.size() + " of "
+                        + plan.moves().size() + ")");
+            });
+        } catch (RaftClientException failure) {
+            notes.accept("stopped after " + made.size() + " of "
+                    + DisplayText.count(plan.moves().size(), "move") + "; to continue, run the same command again");
+            throw failure;
+        }
+        return made;
     }
 
     public void run(int parallel, Consumer<Move> onMoved) throws InterruptedException {

@@ -15,7 +15,6 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
-import io.raftlite.common.Timer;
 import io.raftlite.protocol.LeaderInfo;
 import io.raftlite.protocol.MembersResponse;
 import io.raftlite.protocol.RecordJson;
@@ -62,12 +61,17 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
         return MemberLists.of(cluster.call(request));
     }
 
+    /** Returns these changes for one group. */
+    MemberChanges in(AdminRequests group) {
+        return new MemberChanges(group, isForced, index, transfers);
+    }
+
     /** Makes a change that needs only the id of the member. */
     public Members make(String change, String id) {
         return execute(json(change, id), isForced);
     }
 
-    /** @param votes whether it becomes a voter once it has caught up */
+    /** Adds a member. If it {@code votes}, it does so once it has caught up. */
     public Members add(String id, URI url, boolean votes) {
         String address = address(url);
         // In a group, or with TLS, the id that a node takes from its address is not the same text.
@@ -118,9 +122,17 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
 
     /** Returns the address of a member; that of a port gets the path of this client's group. */
     private String address(URI url) {
-        String group = Endpoint.groupPath(cluster.endpoints().all().get(0));
+        URI read = normalized(url);
+        return read
+                + (Endpoint.groupPath(read).isEmpty()
+                        ? Endpoint.groupPath(cluster.endpoints().all().get(0))
+                        : "");
+    }
+
+    /** Returns an address as the members know it. */
+    public static URI normalized(URI url) {
         return Endpoint.member(url.toString())
-                .map(read -> (read + (Endpoint.groupPath(read).isEmpty() ? group : "")).toLowerCase(Locale.ROOT))
+                .map(read -> URI.create(read.toString().toLowerCase(Locale.ROOT)))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "'" + url + "' is not the address of a node, such as http://host:5000"));
     }
@@ -172,9 +184,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
                 }
                 lastIndex = now.index();
             }
-            Timer.OF_CLIENTS
-                    .within(Duration.ofMillis(PAUSE_MILLIS), new CompletableFuture<Void>(), null)
-                    .join();
+            cluster.pause(Duration.ofMillis(PAUSE_MILLIS));
         }
     }
 

@@ -28,7 +28,6 @@ final class AllGroups {
     static final int CONCURRENCY = 4;
 
     private static final String GROUP_REQUIRED = "group-required";
-    private static final int MAX_LISTED = 5;
 
     /** A command for one group; returns the exit code. It runs concurrently with those for other groups. */
     interface GroupAction {
@@ -39,14 +38,14 @@ final class AllGroups {
 
     private AllGroups() {}
 
-    /** Returns the groups that a command runs for, in the order of their names. */
-    static List<Groups.Group> list(CommandContext context, Predicate<Groups.Group> filter) {
+    /** Returns the groups, and warns if the list may lack some. */
+    static Groups list(CommandContext context) {
         Groups groups = context.admin().listGroups();
         if (!groups.unreachable().isEmpty() && groups.all().stream().noneMatch(Groups.Group::isCatalog)) {
             context.note("note: a group is left out if only these nodes have it, which do not respond: "
                     + groups.unreachable());
         }
-        return groups.all().stream().filter(filter).toList();
+        return groups;
     }
 
     /** Runs an action for each matching group. Without groups, or with a chosen one, runs it once with an empty name. */
@@ -55,7 +54,10 @@ final class AllGroups {
         return context.admin().hasGroups()
                 ? run(
                         context,
-                        list(context, filter).stream().map(Groups.Group::name).toList(),
+                        list(context).all().stream()
+                                .filter(filter)
+                                .map(Groups.Group::name)
+                                .toList(),
                         concurrency,
                         action)
                 : action.run("", context);
@@ -83,7 +85,7 @@ final class AllGroups {
             }
             if (!failed.isEmpty()) {
                 context.note("error: " + failed.size() + " of " + DisplayText.count(groups.size(), "group")
-                        + " failed: " + abbreviate(failed));
+                        + " failed: " + DisplayText.abbreviate(failed));
             }
             return exitCode;
         } finally {
@@ -151,16 +153,12 @@ final class AllGroups {
             List<String> names = List.copyOf(context.admin().groups());
             hint = names.isEmpty()
                     ? "there is none yet: raft-client groups create NAME"
-                    : "add --group " + names.get(0) + ", or set RAFT_GROUP; the groups are " + abbreviate(names);
+                    : "add --group " + names.get(0) + ", or set RAFT_GROUP; the groups are "
+                            + DisplayText.abbreviate(names);
         } catch (RaftClientException unlisted) {
             // Keep the default hint: "raft-client groups" reports why the listing fails.
         }
         return new RaftClientException.Refused(
                 "these nodes have groups, so this command needs --group", GROUP_REQUIRED, hint);
-    }
-
-    static String abbreviate(List<String> groups) {
-        return String.join(", ", groups.subList(0, Math.min(MAX_LISTED, groups.size())))
-                + (groups.size() > MAX_LISTED ? " and " + (groups.size() - MAX_LISTED) + " more" : "");
     }
 }

@@ -2,7 +2,11 @@ package io.raftlite.client.cli;
 
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
-import io.raftlite.client.Groups;
+import io.raftlite.client.admin.BackupFile;
+import io.raftlite.client.admin.BackupSet;
+import io.raftlite.client.admin.GroupsBackup;
+import io.raftlite.client.admin.RestorePlan;
+import io.raftlite.client.admin.RestorePlanner;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
@@ -86,21 +90,18 @@ final class BackupCommand extends Subcommand {
     }
 
     private int saveGroups() throws IOException {
-        List<Groups.Group> groups = AllGroups.list(context(), group -> !group.isCatalog());
-        Manifest.begin(file(), groups, force);
+        GroupsBackup backup = TargetFile.replacing(
+                force,
+                file(),
+                (directory, options) -> GroupsBackup.begin(
+                        context().admin().requests(), AllGroups.list(context()), directory, options));
         context().note("note: each group is saved at its own moment");
         int exitCode = AllGroups.run(
                 context(),
-                groups.stream().map(Groups.Group::name).toList(),
+                backup.groups(),
                 AllGroups.CONCURRENCY,
-                (group, groupContext) -> {
-                    Path target = Manifest.backup(file(), group);
-                    ClusterAdmin.Backup backup =
-                            TargetFile.write(target.toAbsolutePath(), force, groupContext.admin()::backup);
-                    Files.deleteIfExists(Manifest.previous(target));
-                    return print(groupContext, target, backup);
-                });
-        Manifest.write(file(), groups);
+                (group, one) -> print(one, backup.file(group), backup.save(group)));
+        backup.end();
         return exitCode;
     }
 

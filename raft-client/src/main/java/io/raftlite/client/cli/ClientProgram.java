@@ -1,6 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Platform;
 import java.io.Console;
@@ -151,6 +152,10 @@ public final class ClientProgram {
         if (failure instanceof RaftClientException error) {
             printError(err, String.valueOf(error.getMessage()), error.hintForShell());
             return ExitCode.of(error);
+        }
+        if (failure instanceof BadPathException bad) {
+            printError(err, String.valueOf(bad.getMessage()), bad.hint());
+            return ExitCode.USAGE;
         }
         if (failure instanceof IOException unreadable) {
             String reason = unreadable instanceof AccessDeniedException ? "access denied: " : "";

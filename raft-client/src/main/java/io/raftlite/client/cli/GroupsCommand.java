@@ -4,6 +4,7 @@ import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.admin.GroupMover;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
 import java.io.IOException;
@@ -213,6 +214,10 @@ final class GroupsCommand extends Subcommand {
             throw new UsageException("--replicas needs a number from 1 on, and no --on", "write it like --replicas 3");
         }
         CommandContext context = root().openWithoutGroup();
+        if (replicas != null && backup == null) {
+            return report(
+                    context, name, context.admin().createGroup(name, kind, replicas, wait.duration), wait, "created");
+        }
         List<String> on = replicas != null
                 ? context.admin().chooseNodes(name, kind, replicas)
                 : nodes == null ? List.of() : nodes;
@@ -246,8 +251,8 @@ final class GroupsCommand extends Subcommand {
             @Option(
                             names = "--parallel",
                             paramLabel = "N",
-                            defaultValue = "" + Moves.PARALLEL,
-                            description = "how many groups move at a time [" + Moves.PARALLEL + "]")
+                            defaultValue = "" + GroupMover.PARALLEL,
+                            description = "how many groups move at a time [" + GroupMover.PARALLEL + "]")
                     int parallel,
             @Mixin Wait wait)
             throws InterruptedException {

@@ -119,7 +119,8 @@ final class MembersCommand extends Subcommand {
             if (!AllGroups.isGroupRequired(refusal) || options.index != 0) {
                 throw refusal;
             }
-            return new NodeRemoval(context(), id).remove(options.force, wait);
+            (options.force ? context().admin().forced() : context().admin()).removeNode(id, wait, context()::note);
+            return ExitCode.DONE;
         }
     }
 
@@ -183,7 +184,13 @@ final class MembersCommand extends Subcommand {
             return new MemberReplacement(context, root().group(), old, id, address)
                     .execute(context.admin(), wait, root().terminal());
         } catch (RaftClientException groupRequired) {
-            return new NodeRemoval(context, old).replace(id, address, wait, root().terminal());
+            try (ProgressLine line = ProgressLine.of(root().terminal())) {
+                context.admin().reportingTo(line).replaceNode(old, id, address, wait, step -> {
+                    line.erase();
+                    context.note(step);
+                });
+            }
+            return ExitCode.DONE;
         }
     }
 

@@ -2,17 +2,12 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.MovePlan.Move;
-import io.raftlite.client.RaftClientException;
+import io.raftlite.client.admin.GroupMover;
 import io.raftlite.client.text.DisplayText;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Shows a plan of moves, and makes them with one line of progress for each. */
 record Moves(CommandContext context, MovePlan plan) {
-    /** A node downloads two snapshots at a time, so more would mostly wait. */
-    static final int PARALLEL = 4;
-
     /** The command {@code groups rebalance}. */
     int rebalance(boolean isConfirmed, int parallel, Duration wait) throws InterruptedException {
         print();
@@ -21,7 +16,11 @@ record Moves(CommandContext context, MovePlan plan) {
             context.note(
                     plan.skipped().isEmpty() ? "the groups are balanced; nothing to move" : "nothing can move now");
         } else if (isConfirmed) {
-            context.note("made " + DisplayText.count(make(parallel, wait).size(), "move"));
+            context.note("made "
+                    + DisplayText.count(
+                            GroupMover.makeAll(context.admin().requests(), plan, parallel, wait, context::note)
+                                    .size(),
+                            "move"));
         } else {
             context.note("nothing was moved; to make "
                     + DisplayText.count(plan.moves().size(), "move") + ", repeat this command with --yes");
@@ -47,23 +46,5 @@ record Moves(CommandContext context, MovePlan plan) {
             }
             context.print(table);
         }
-    }
-
-    /** Makes the moves, and returns those that were made. */
-    List<Move> make(int parallel, Duration wait) throws InterruptedException {
-        List<Move> made = new ArrayList<>();
-        try {
-            context.admin().moveGroups(plan, parallel, wait, move -> {
-                made.add(move);
-                context.note("group " + move.group() + ": moved from "
-                        + move.from().name() + " to " + move.to().name() + " (" + made.size() + " of "
-                        + plan.moves().size() + ")");
-            });
-        } catch (RaftClientException failure) {
-            context.note("stopped after " + made.size() + " of "
-                    + DisplayText.count(plan.moves().size(), "move") + "; to continue, run the same command again");
-            throw failure;
-        }
-        return made;
     }
 }

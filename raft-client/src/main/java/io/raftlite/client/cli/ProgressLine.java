@@ -62,10 +62,14 @@ final class ProgressLine implements Consumer<Progress>, AutoCloseable {
     }
 
     /** Erases the line, so that other output can follow. */
-    @Override
-    public void close() {
+    void erase() {
         if (width > 0) {
             draw("");
         }
+    }
+
+    @Override
+    public void close() {
+        erase();
     }
 }

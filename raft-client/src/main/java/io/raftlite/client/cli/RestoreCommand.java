@@ -3,8 +3,12 @@ package io.raftlite.client.cli;
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.ClusterStatus;
-import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.admin.BackupFile;
+import io.raftlite.client.admin.BackupSet;
+import io.raftlite.client.admin.GroupsRestore;
+import io.raftlite.client.admin.RestorePlan;
+import io.raftlite.client.admin.RestorePlanner;
 import io.raftlite.client.text.DisplayText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,10 +16,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -77,7 +87,8 @@ final class RestoreCommand extends Subcommand {
         if (!root().group().isEmpty()) {
             return restoreOne(set, root().group());
         }
-        List<Groups.Group> groups = context.admin().listGroups().all();
+        // This fails if no node responds, and the next call would not.
+        var unused = context.admin().listGroups();
         if (!context.admin().hasGroups()) {
             if (set.hasGroups() && set.only(BackupSet.NO_GROUP).items().isEmpty()) {
                 throw new UsageException(
@@ -88,9 +99,9 @@ final class RestoreCommand extends Subcommand {
         if (!set.hasGroups()) {
             AllGroups.requireSingleGroup(context);
         }
-        GroupsRestore restore = new GroupsRestore(context, groups, force);
-        RestorePlan plan = restore.check(RestorePlanner.plan(set, BackupSet::damage));
-        plan.require(context, partial);
+        GroupsRestore restore = new GroupsRestore(context.admin().requests(), set, force);
+        RestorePlan plan = restore.plan();
+        require(plan);
         if (force && !root().skipsConfirmation()) {
             plan.choices()
                     .forEach((group, choice) ->
@@ -99,7 +110,62 @@ final class RestoreCommand extends Subcommand {
                     "Replace all data of " + DisplayText.count(plan.choices().size(), "group") + " at "
                             + root().addresses() + " with these backups?"));
         }
-        return restore.run(plan);
+        return run(restore);
+    }
+
+    /** Restores, says what was taken and left out, and returns the exit code. */
+    private int run(GroupsRestore restore) {
+        CommandContext all = context();
+        RestorePlan plan = restore.plan();
+        Map<String, OptionalInt> restored = new ConcurrentSkipListMap<>();
+        int exitCode = AllGroups.run(all, List.copyOf(plan.choices().keySet()), AllGroups.CONCURRENCY, (group, one) -> {
+            print(
+                    one,
+                    restore.restore(group),
+                    Objects.requireNonNull(plan.choices().get(group)).item());
+            restored.put(group, tolerates(one.admin()));
+            return ExitCode.DONE;
+        });
+        List<String> leftOut = Stream.concat(plan.choices().keySet().stream(), plan.failedGroups().stream())
+                .filter(group -> !restored.containsKey(group))
+                .distinct()
+                .sorted()
+                .toList();
+        all.note("restored " + restored.size() + " of " + DisplayText.count(restored.size() + leftOut.size(), "group")
+                + (leftOut.isEmpty() ? "" : "; left out: " + String.join(", ", leftOut)));
+        if (!restore.unchanged().isEmpty()) {
+            all.note("unchanged, because they have no backup here: " + DisplayText.abbreviate(restore.unchanged()));
+        }
+        if (!plan.hasManifest()) {
+            all.note(BackupCommand.NO_MANIFEST);
+        }
+        noteTolerance(restored);
+        return exitCode;
+    }
+
+    private void noteTolerance(Map<String, OptionalInt> restored) {
+        SortedMap<Integer, List<String>> groups = new TreeMap<>();
+        restored.forEach((group, failures) -> groups.computeIfAbsent(failures.orElse(0), unused -> new ArrayList<>())
+                .add(group));
+        if (!groups.isEmpty()) {
+            List<String> weakest = Objects.requireNonNull(groups.get(groups.firstKey()));
+            context()
+                    .note(tolerance(groups.firstKey())
+                            + (groups.size() == 1 ? "" : ", because of " + DisplayText.abbreviate(weakest)));
+        }
+    }
+
+    private static void print(CommandContext context, GroupsRestore.Outcome outcome, BackupSet.Item item) {
+        if (!outcome.createdOn().isEmpty()) {
+            context.note("created on " + String.join(",", outcome.createdOn()));
+        }
+        if (outcome.restored().isEmpty()) {
+            context.print(
+                    Map.of("unchanged", true), "has the keys of this backup already: " + item.describe(Instant.now()));
+            return;
+        }
+        print(context, outcome.restored().get(), Optional.of(item));
+        fencingTokenWarning(item.header(), outcome.restored().get()).ifPresent(context::note);
     }
 
     private int restoreOne(BackupSet set, String group) throws IOException {
@@ -114,7 +180,7 @@ final class RestoreCommand extends Subcommand {
                     "bad-backup",
                     "add another backup to the command");
         }
-        plan.require(context(), partial);
+        require(plan);
         BackupSet.Item item = Objects.requireNonNull(plan.choices().get(group)).item();
         return restore(item.file(), Optional.of(item));
     }
@@ -144,7 +210,7 @@ final class RestoreCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    static void print(CommandContext context, ClusterAdmin.Restored restored, Optional<BackupSet.Item> chosen) {
+    private static void print(CommandContext context, ClusterAdmin.Restored restored, Optional<BackupSet.Item> chosen) {
         JsonObject json = new JsonObject();
         restored.keys().ifPresent(keys -> json.addProperty("keys", keys));
         json.addProperty("index", restored.index());
@@ -159,7 +225,7 @@ final class RestoreCommand extends Subcommand {
     }
 
     /** Returns how many voters may fail; empty if no leader responds. */
-    static OptionalInt tolerates(ClusterAdmin admin) {
+    private static OptionalInt tolerates(ClusterAdmin admin) {
         try {
             ClusterStatus status = admin.status();
             return status.leader().isPresent() ? OptionalInt.of(status.tolerates()) : OptionalInt.empty();
@@ -169,7 +235,7 @@ final class RestoreCommand extends Subcommand {
         }
     }
 
-    static String tolerance(int failures) {
+    private static String tolerance(int failures) {
         return "the cluster tolerates " + DisplayText.count(failures, "failure");
     }
 
@@ -202,7 +268,7 @@ final class RestoreCommand extends Subcommand {
     }
 
     /** Returns a warning if the log has not continued above the backup's index, because fencing tokens then repeat. */
-    static Optional<String> fencingTokenWarning(BackupFile backup, ClusterAdmin.Restored restored) {
+    private static Optional<String> fencingTokenWarning(BackupFile backup, ClusterAdmin.Restored restored) {
         return backup.origin()
                 .index()
                 .filter(index -> restored.index() < index)
@@ -211,5 +277,20 @@ final class RestoreCommand extends Subcommand {
                         + " old cluster again. If anything outside of the cluster compares them, upgrade all members, or"
                         + " start all founding nodes anew with --first-index " + INDEX_FACTOR * index
                         + ", and restore again");
+    }
+
+    /**
+     * Prints the notes and the problems of a plan.
+     *
+     * @throws UsageException if there is a problem, unless {@code --partial} is given and something can be restored
+     */
+    private void require(RestorePlan plan) {
+        plan.notes().forEach(context()::note);
+        plan.problems().forEach(problem -> problem.print(context()::note, Instant.now()));
+        if (!plan.problems().isEmpty() && (plan.choices().isEmpty() || !partial)) {
+            throw new UsageException(
+                    plan.verdict() + "; nothing was done",
+                    plan.choices().isEmpty() ? "" : "to restore what is there, add --partial");
+        }
     }
 }

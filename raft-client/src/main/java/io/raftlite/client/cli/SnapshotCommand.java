@@ -27,7 +27,7 @@ final class SnapshotCommand extends Subcommand {
             return AllGroups.run(context, group -> true, AllGroups.CONCURRENCY, (group, one) -> take(one, id));
         }
         Map<String, String> members = new LinkedHashMap<>();
-        for (Groups.Group group : AllGroups.list(context, any -> true)) {
+        for (Groups.Group group : AllGroups.list(context).all()) {
             group.nodes().stream()
                     .filter(node -> List.of(node.id(), node.name()).contains(id))
                     .forEach(node -> members.put(group.name(), node.id()));

@@ -25,10 +25,15 @@ final class TargetFile {
         if (Files.isDirectory(path)) {
             throw new UsageException(path + " is a directory", "give a file in it");
         }
+        return replacing(mayReplace, path, writer);
+    }
+
+    /** Calls a writer with the option to replace, or without it, and explains its refusal. */
+    static <T> T replacing(boolean mayReplace, Path path, ContentWriter<T> writer) throws IOException {
         try {
             return mayReplace ? writer.write(path, StandardCopyOption.REPLACE_EXISTING) : writer.write(path);
-        } catch (FileAlreadyExistsException appeared) {
-            throw exists(path);
+        } catch (FileAlreadyExistsException exists) {
+            throw exists(exists.getFile() == null ? path : Path.of(exists.getFile()));
         }
     }
 

@@ -69,7 +69,7 @@ public final class GroupsExamination {
         }
     }
 
-    /** @param ofPorts the examination without a group, which the nodes have refused */
+    /** Examines the groups. {@code ofPorts} is the examination without a group, which the nodes have refused. */
     public static Examination of(
             Examination ofPorts, Groups groups, OverviewResponse overview, Map<Group, Survey> surveys) {
         GroupsExamination examination = new GroupsExamination(groups, overview, surveys);

@@ -1,5 +1,6 @@
 package io.raftlite.client.text;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -7,6 +8,8 @@ import java.util.Locale;
  * the terminal; the dashboard escapes them in the same way.
  */
 public final class DisplayText {
+    private static final int MAX_LISTED = 5;
+
     private DisplayText() {}
 
     /** Escapes invisible and control characters, except for line feeds and tabs. */
@@ -77,5 +80,11 @@ public final class DisplayText {
     /** Returns a number with its noun, in the plural unless it is 1. */
     public static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Joins the first names, and counts the others. */
+    public static String abbreviate(List<String> names) {
+        return String.join(", ", names.subList(0, Math.min(MAX_LISTED, names.size())))
+                + (names.size() > MAX_LISTED ? " and " + (names.size() - MAX_LISTED) + " more" : "");
     }
 }

@@ -170,17 +170,4 @@ class AllGroupsTest {
         assertThat(cli.err()).contains("its backup has failed; to use the earlier one");
         assertThat(directory.resolve("orders.raft.old")).hasContent("last week");
     }
-
-    @Test
-    void a_restored_group_keeps_its_nodes_and_gets_others_for_those_that_are_gone() {
-        List<String> nodes = List.of("A", "B", "X", "Y", "Z");
-
-        assertThat(GroupsRestore.chooseNodes("orders", List.of("B", "A"), nodes))
-                .containsExactly("A", "B");
-        assertThat(GroupsRestore.chooseNodes("orders", List.of("A", "B", "C"), nodes))
-                .hasSize(3)
-                .contains("A", "B")
-                .isSubsetOf(nodes);
-        assertThat(GroupsRestore.chooseNodes("orders", List.of(), nodes)).hasSize(3);
-    }
 }

@@ -3,6 +3,7 @@ package io.raftlite.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
+import io.raftlite.client.admin.BackupFileTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.client.cli.BackupSet.Item;
+import io.raftlite.client.admin.BackupSet.Item;
 import io.raftlite.protocol.BackupOrigin;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,6 +1,6 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
-import io.raftlite.client.cli.BackupSet.Item;
+import io.raftlite.client.admin.BackupSet.Item;
 import io.raftlite.protocol.BackupOrigin;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
-import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.Groups.Group;
 import io.raftlite.client.Members;
 import io.raftlite.client.MovePlan;
-import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.doctor.ZoneFindings;
+import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import java.net.URI;
@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,13 +32,16 @@ import java.util.stream.Stream;
  * groups to other nodes. Only if none can move, it changes the members of the groups that remain. The catalog comes last, because
  * groups can arrive at the node until it has left the catalog.
  */
-final class NodeRemoval {
+public final class NodeRemoval {
     /** An undisturbed removal takes three rounds. */
     private static final int MAX_ROUNDS = 20;
 
+    private static final Advice SEE_MEMBERS =
+            Advice.of("see the members: ", new Advice("ClusterAdmin.listGroups()", "raft-client groups"));
+
     /** The change to make in each group of the old node; {@code oldId} is the node's id in that group. */
     private interface Step {
-        void execute(Group group, ClusterAdmin admin, String oldId) throws InterruptedException;
+        void execute(Group group, MemberChanges members, String oldId) throws InterruptedException;
     }
 
     /** Moves those of some groups away from the old node that can be moved, and returns whether there were any. */
@@ -43,14 +49,16 @@ final class NodeRemoval {
         boolean execute(List<Group> groups) throws InterruptedException;
     }
 
-    private final CommandContext context;
+    private final AdminRequests cluster;
+    private final MemberChanges changes;
+    private final Consumer<String> notes;
     private final String old;
 
     /** The old node's display name, by which a move names it. */
     private String name;
 
     /** The groups that the old node has left. */
-    private final Set<String> left = new HashSet<>();
+    private final SortedSet<String> left = new TreeSet<>();
 
     /** The groups whose members were changed directly, or needed no change. */
     private final Set<String> seen = new HashSet<>();
@@ -58,17 +66,25 @@ final class NodeRemoval {
     /** The groups that have lost a voter, by what they still tolerate. */
     private final Map<String, List<String>> shrunk = new TreeMap<>();
 
-    NodeRemoval(CommandContext context, String old) {
-        this.context = context;
-        this.old = old;
+    /** @param notes gets a sentence for each step */
+    public NodeRemoval(MemberChanges changes, String old, Consumer<String> notes) {
+        if (changes.index().isPresent()) {
+            throw new IllegalStateException("onlyAt() does not work for all groups, each of which has its own index");
+        }
+        this.cluster = changes.cluster();
+        this.changes = changes;
+        this.notes = notes;
+        this.old = MemberChanges.requireId(old);
         this.name = old;
     }
 
-    int remove(boolean isForced, Duration wait) throws InterruptedException {
-        inEachGroup(groups -> moveAway(groups, isForced, wait), (group, admin, oldId) -> {
-            boolean wasVoter =
-                    admin.members().find(oldId).filter(Members.Member::isVoter).isPresent();
-            Members rest = (isForced ? admin.forced() : admin).remove(oldId);
+    public SortedSet<String> remove(Duration wait) throws InterruptedException {
+        inEachGroup(groups -> moveAway(groups, wait), (group, members, oldId) -> {
+            boolean wasVoter = members.members()
+                    .find(oldId)
+                    .filter(Members.Member::isVoter)
+                    .isPresent();
+            Members rest = members.make("remove", oldId);
             if (wasVoter) {
                 shrunk.computeIfAbsent(tolerance(rest), same -> new ArrayList<>())
                         .add(group.name());
@@ -76,28 +92,29 @@ final class NodeRemoval {
         });
         // Fail if no group had the node: after a typo, a script must not stop a node that is still a member.
         if (left.isEmpty()) {
-            return ExitCode.REFUSED;
+            throw new Refused(old + " is no member of any group; nothing was done", "no-such-node", SEE_MEMBERS);
         }
         warnOfZones();
-        return ExitCode.DONE;
+        return left;
     }
 
     private void warnOfZones() {
         try {
-            context.admin().zoneRisks().forEach(risk -> context.note("warning: " + risk + "; see raft-client doctor"));
+            ZoneFindings.risks(new GroupRequests(cluster).overview())
+                    .forEach(risk -> notes.accept("warning: " + risk + "; see raft-client doctor"));
         } catch (RaftClientException failure) {
             // The node is removed, so the command must not fail.
-            context.note("the zones were not checked: " + failure.getMessage() + "; see raft-client doctor");
+            notes.accept("the zones were not checked: " + failure.getMessage() + "; see raft-client doctor");
         }
     }
 
     /** Moves the old node's votes to other nodes. A group loses a voter only if no node can take it, or by force. */
-    private boolean moveAway(List<Group> groups, boolean isForced, Duration wait) throws InterruptedException {
+    private boolean moveAway(List<Group> groups, Duration wait) throws InterruptedException {
         if (groups.stream().noneMatch(group -> find(group, old).isPresent())) {
             groups.forEach(group -> requireNoMove(group, ""));
             return false;
         }
-        MovePlan plan = context.admin().planRemoval(old);
+        MovePlan plan = PlacementRequests.of(cluster).remove(old);
         for (Group group : groups) {
             Optional<String> target = plan.moves().stream()
                     .filter(move -> move.group().equals(group.name()))
@@ -111,12 +128,16 @@ final class NodeRemoval {
                         old + " is the only member of the group " + group.name()
                                 + (left.isEmpty() ? "; nothing was done" : ""),
                         "invalid-change",
-                        "move or delete that group first, or replace the node: raft-client members replace "
-                                + DisplayText.shellQuoted(old) + " NEW-ID NEW-URL");
+                        Advice.of(
+                                "move or delete that group first, or replace the node: ",
+                                new Advice(
+                                        "ClusterAdmin.replaceNode()",
+                                        "raft-client members replace " + DisplayText.shellQuoted(old)
+                                                + " NEW-ID NEW-URL")));
             }
         }
         // A group that cannot move must not keep the others without a spare voter, so they move first.
-        if (plan.moves().isEmpty() && !isForced && !plan.skipped().isEmpty()) {
+        if (plan.moves().isEmpty() && !changes.isForced() && !plan.skipped().isEmpty()) {
             throw cannotMove(plan.skipped().get(0));
         }
         return move(plan, wait);
@@ -125,14 +146,17 @@ final class NodeRemoval {
     private RaftClientException cannotMove(MovePlan.Skipped group) {
         String what = "the group " + group.group() + " cannot move away from " + old + ": " + group.reason();
         return group.code().equals("no-quorum")
-                ? new RaftClientException.Unavailable(what, "no-leader", "see what to do: raft-client doctor")
+                ? new RaftClientException.Unavailable(what, "no-leader", Advice.of("see what to do: ", Advice.EXAMINE))
                 : new Refused(
                         what,
                         "unsafe",
-                        (group.code().equals("target-full")
+                        Advice.of(
+                                (group.code().equals("target-full")
                                         ? "free some space or add a node"
-                                        : "start the nodes that are down")
-                                + ", and repeat this command; with --force, such groups lose a voter instead");
+                                        : "start the nodes that are down"),
+                                ", and repeat this command; with ",
+                                new Advice("ClusterAdmin.forced()", "--force"),
+                                ", such groups lose a voter instead"));
     }
 
     private static String tolerance(Members members) {
@@ -144,7 +168,7 @@ final class NodeRemoval {
     }
 
     private boolean move(MovePlan plan, Duration wait) throws InterruptedException {
-        for (MovePlan.Move move : new Moves(context, plan).make(Moves.PARALLEL, wait)) {
+        for (MovePlan.Move move : GroupMover.makeAll(cluster, plan, GroupMover.PARALLEL, wait, notes)) {
             if (Stream.of(
                             move.from().id(),
                             move.from().name(),
@@ -156,17 +180,14 @@ final class NodeRemoval {
         return !plan.moves().isEmpty();
     }
 
-    int replace(String id, URI address, Duration wait, Terminal terminal) throws InterruptedException {
-        List<Group> groups = context.admin().listGroups().all();
+    public SortedSet<String> replace(String id, URI address, Duration wait) throws InterruptedException {
+        List<Group> groups = groups();
         requireOneNode(groups);
         if (groups.stream()
                         .noneMatch(group -> find(group, old).isPresent()
                                 || at(group, address).isPresent())
                 && groups.stream().noneMatch(group -> hasMember(group, old) || hasMember(group, id))) {
-            throw new Refused(
-                    old + " is no member of any group; nothing was done",
-                    "invalid-change",
-                    "see the members: raft-client groups");
+            throw new Refused(old + " is no member of any group; nothing was done", "invalid-change", SEE_MEMBERS);
         }
         if (groups.stream().filter(Group::isCatalog).anyMatch(catalog -> Stream.of(
                         find(catalog, old), at(catalog, address))
@@ -185,12 +206,13 @@ final class NodeRemoval {
                 group -> requireNoMove(group, replacement.map(Groups.Node::name).orElse(id)));
         Groups.Node target = replacement.orElse(new Groups.Node(id, id, address));
         String newId = target.id();
-        inEachGroup(remaining -> move(movesTo(target, remaining), wait), (group, admin, oldId) -> {
-            try (ProgressLine line = ProgressLine.of(terminal)) {
-                admin.reportingTo(line).replace(oldId, newId, address, wait);
-            }
-        });
-        return ExitCode.DONE;
+        inEachGroup(
+                remaining -> move(movesTo(target, remaining), wait),
+                (group, members, oldId) -> members.replace(oldId, newId, address, wait, step -> {}));
+        if (left.isEmpty()) {
+            notes.accept(old + " is no member of any group; nothing was done");
+        }
+        return left;
     }
 
     /** Adds the new node to the catalog, unless it is a member already: only members start created groups. */
@@ -200,12 +222,15 @@ final class NodeRemoval {
             throw new Refused(
                     old + " has the address " + address + "; nothing was done",
                     "invalid-change",
-                    "give the new node another port, or first remove the old one: raft-client members remove "
-                            + DisplayText.shellQuoted(old));
+                    Advice.of(
+                            "give the new node another port, or first remove the old one: ",
+                            new Advice(
+                                    "ClusterAdmin.removeNode()",
+                                    "raft-client members remove " + DisplayText.shellQuoted(old))));
         }
         return known.orElseGet(() -> {
-            try (RaftClient client = context.client().group(catalog.name())) {
-                client.admin().addLearner(id, address);
+            try (AdminRequests one = cluster.group(catalog.name())) {
+                changes.in(one).add(id, address, false);
             } catch (Refused refusal) {
                 return joined(address).orElseThrow(() -> refusal);
             }
@@ -214,10 +239,7 @@ final class NodeRemoval {
     }
 
     private Optional<Groups.Node> joined(URI address) {
-        return context.admin().listGroups().all().stream()
-                .filter(Group::isCatalog)
-                .findAny()
-                .flatMap(catalog -> at(catalog, address));
+        return groups().stream().filter(Group::isCatalog).findAny().flatMap(catalog -> at(catalog, address));
     }
 
     /** Returns a move for each created group in which the old node is a member, and the new one has no vote yet. */
@@ -234,8 +256,8 @@ final class NodeRemoval {
         if (find(group, id).isEmpty()) {
             return false;
         }
-        try (RaftClient client = context.client().group(group.name())) {
-            return client.admin()
+        try (AdminRequests one = cluster.group(group.name())) {
+            return changes.in(one)
                     .members()
                     .find(id)
                     .filter(Members.Member::isVoter)
@@ -252,8 +274,13 @@ final class NodeRemoval {
                     throw new Refused(
                             "the group " + group.name() + " is moving from " + move.from() + " to " + move.to(),
                             "conflict",
-                            "wait for that, or cancel it: raft-client groups move " + group.name() + " "
-                                    + DisplayText.shellQuoted(move.to()) + " " + DisplayText.shellQuoted(move.from()));
+                            Advice.of(
+                                    "wait for that, or cancel it: ",
+                                    new Advice(
+                                            "ClusterAdmin.moveGroup()",
+                                            "raft-client groups move " + group.name() + " "
+                                                    + DisplayText.shellQuoted(move.to()) + " "
+                                                    + DisplayText.shellQuoted(move.from()))));
                 });
     }
 
@@ -280,32 +307,32 @@ final class NodeRemoval {
 
     private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {
         try {
-            List<Group> remaining = context.admin().listGroups().all();
+            List<Group> remaining = groups();
             requireOneNode(remaining);
             for (int round = 1; !remaining.isEmpty(); round++) {
                 if (round > MAX_ROUNDS) {
                     throw new Refused(
                             "groups keep arriving at " + old,
                             "conflict",
-                            "keep new groups away from it, and repeat this command: raft-client drain "
-                                    + DisplayText.shellQuoted(old));
+                            Advice.of(
+                                    "keep new groups away from it, and repeat this command: ",
+                                    new Advice(
+                                            "ClusterAdmin.drain()",
+                                            "raft-client drain " + DisplayText.shellQuoted(old))));
                 }
                 if (!evacuation.execute(remaining)) {
                     executeInAll(step, remaining);
                 }
-                remaining = context.admin().listGroups().all().stream()
-                        .filter(this::remains)
-                        .toList();
+                remaining = groups().stream().filter(this::remains).toList();
             }
         } finally {
             // Also after a failure, because a repetition knows nothing of these groups.
             shrunk.forEach(
-                    (tolerance, groups) -> context.note("left with " + tolerance + ": " + String.join(", ", groups)));
+                    (tolerance, groups) -> notes.accept("left with " + tolerance + ": " + String.join(", ", groups)));
         }
-        context.note(
-                left.isEmpty()
-                        ? old + " is no member of any group; nothing was done"
-                        : old + " has left " + DisplayText.count(left.size(), "group") + "; you can stop it");
+        if (!left.isEmpty()) {
+            notes.accept(old + " has left " + DisplayText.count(left.size(), "group") + "; you can stop it");
+        }
     }
 
     /** Returns whether a group needs another round. The old node may return to a created group, or to its name. */
@@ -321,8 +348,8 @@ final class NodeRemoval {
     }
 
     private boolean isStillMember(Group group) {
-        try (RaftClient client = context.client().group(group.name())) {
-            return member(group, client.admin()).isPresent();
+        try (AdminRequests one = cluster.group(group.name())) {
+            return member(group, changes.in(one)).isPresent();
         }
     }
 
@@ -335,7 +362,7 @@ final class NodeRemoval {
             try {
                 execute(step, group);
             } catch (RaftClientException failure) {
-                context.note("stopped in the group " + group.name() + "; to continue, run the same command again");
+                notes.accept("stopped in the group " + group.name() + "; to continue, run the same command again");
                 throw failure;
             }
         }
@@ -345,21 +372,21 @@ final class NodeRemoval {
         if (find(group, old).isEmpty() && !group.kind().isEmpty()) {
             return;
         }
-        try (RaftClient client = context.client().group(group.name())) {
-            Optional<Members.Member> member = member(group, client.admin());
+        try (AdminRequests one = cluster.group(group.name())) {
+            Optional<Members.Member> member = member(group, changes.in(one));
             if (member.isPresent()) {
-                step.execute(group, client.admin(), member.get().id());
+                step.execute(group, changes.in(one), member.get().id());
                 left.add(group.name());
-                context.note("group " + group.name() + ": " + old + " has left");
+                notes.accept("group " + group.name() + ": " + old + " has left");
             }
         }
     }
 
     /** Asks a group for the old node, because the list of groups may be stale, and has no ids from nodes of release 1.1. */
-    private Optional<Members.Member> member(Group group, ClusterAdmin admin) {
+    private Optional<Members.Member> member(Group group, MemberChanges members) {
         try {
-            Members members = admin.members();
-            return find(group, old).map(Groups.Node::id).flatMap(members::find).or(() -> members.find(old));
+            Members list = members.members();
+            return find(group, old).map(Groups.Node::id).flatMap(list::find).or(() -> list.find(old));
         } catch (Refused refusal) {
             if (isCreated(group) && refusal.code().equals("unknown-group")) {
                 return Optional.empty();
@@ -368,13 +395,17 @@ final class NodeRemoval {
         }
     }
 
+    private List<Group> groups() {
+        return new GroupRequests(cluster).list().all();
+    }
+
     private static boolean isCreated(Group group) {
         return !group.kind().isEmpty() && !group.isCatalog();
     }
 
     private boolean hasMember(Group group, String id) {
-        try (RaftClient client = context.client().group(group.name())) {
-            return group.kind().isEmpty() && client.admin().members().find(id).isPresent();
+        try (AdminRequests one = cluster.group(group.name())) {
+            return group.kind().isEmpty() && changes.in(one).members().find(id).isPresent();
         }
     }
 

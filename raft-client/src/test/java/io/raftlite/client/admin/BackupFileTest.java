@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BackupFileTest {
+public class BackupFileTest {
     @TempDir
     Path directory;
 
@@ -23,11 +23,11 @@ class BackupFileTest {
         return backup("id index=57");
     }
 
-    static byte[] backup(String origin) throws IOException {
+    public static byte[] backup(String origin) throws IOException {
         return backup(origin, "abc");
     }
 
-    static byte[] backup(String origin, String content) throws IOException {
+    public static byte[] backup(String origin, String content) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeBytes("RAFTBACK");

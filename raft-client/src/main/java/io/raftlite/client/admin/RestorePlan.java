@@ -1,6 +1,6 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
-import io.raftlite.client.cli.BackupSet.Item;
+import io.raftlite.client.admin.BackupSet.Item;
 import io.raftlite.client.text.DisplayText;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,14 +18,14 @@ import java.util.stream.Stream;
  * @param badFiles the missing and damaged files that the restore would have used; an older backup may replace one
  * @param hasManifest whether a manifest has said which groups exist
  */
-record RestorePlan(
+public record RestorePlan(
         SortedMap<String, Choice> choices,
         List<Problem> problems,
         List<String> notes,
         List<BackupSet.Unreadable> badFiles,
         boolean hasManifest) {
     /** The backup of one group. The kind and the nodes are empty if they are unknown. */
-    record Choice(Item item, String kind, List<String> nodes) {}
+    public record Choice(Item item, String kind, List<String> nodes) {}
 
     enum Reason {
         /** There is no backup of the group. */
@@ -53,13 +53,13 @@ record RestorePlan(
      * @param candidates the backups among which the operator may choose
      * @param manifests the clusters among which the operator may choose
      */
-    record Problem(
+    public record Problem(
             String group, Reason reason, String text, String hint, List<Item> candidates, List<Manifest> manifests) {
         Problem(String group, Reason reason, String text, String hint) {
             this(group, reason, text, hint, List.of(), List.of());
         }
 
-        void print(Consumer<String> out, Instant now) {
+        public void print(Consumer<String> out, Instant now) {
             String prefix = group.isEmpty() ? "" : group + ": ";
             out.accept(prefix + "error: " + text);
             candidates.forEach(item -> out.accept(prefix + "  " + item.describe(now)));
@@ -85,7 +85,7 @@ record RestorePlan(
     }
 
     /** Returns the groups that have a problem. */
-    List<String> failedGroups() {
+    public List<String> failedGroups() {
         return problems.stream()
                 .map(Problem::group)
                 .filter(group -> !group.isEmpty())
@@ -95,7 +95,7 @@ record RestorePlan(
     }
 
     /** Returns a sentence about the problems. */
-    String verdict() {
+    public String verdict() {
         List<String> failed = failedGroups();
         long count = Stream.concat(choices.keySet().stream(), failed.stream())
                 .distinct()
@@ -103,21 +103,6 @@ record RestorePlan(
         return failed.isEmpty()
                 ? "these backups cannot be restored as they are"
                 : failed.size() + " of " + DisplayText.count(count, "group") + " cannot be restored: "
-                        + AllGroups.abbreviate(failed);
-    }
-
-    /**
-     * Prints the notes and the problems.
-     *
-     * @throws UsageException if there is a problem, unless {@code isPartial} and something can be restored
-     */
-    void require(CommandContext context, boolean isPartial) {
-        notes.forEach(context::note);
-        problems.forEach(problem -> problem.print(context::note, Instant.now()));
-        if (!problems.isEmpty() && (choices.isEmpty() || !isPartial)) {
-            throw new UsageException(
-                    verdict() + "; nothing was done",
-                    choices.isEmpty() ? "" : "to restore what is there, add --partial");
-        }
+                        + DisplayText.abbreviate(failed);
     }
 }

@@ -1,12 +1,12 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.raftlite.client.cli.BackupSet.Item;
-import io.raftlite.client.cli.RestorePlan.Choice;
-import io.raftlite.client.cli.RestorePlan.Problem;
-import io.raftlite.client.cli.RestorePlan.Reason;
+import io.raftlite.client.admin.BackupSet.Item;
+import io.raftlite.client.admin.RestorePlan.Choice;
+import io.raftlite.client.admin.RestorePlan.Problem;
+import io.raftlite.client.admin.RestorePlan.Reason;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * Dates never decide, because the later log may be the one that was founded after the disaster. Where two candidates remain,
  * the operator names a file.
  */
-final class RestorePlanner {
+public final class RestorePlanner {
     private static final String NAME_ONE = "add one of these files to the command";
     private static final String NAME_IT = "to restore it all the same, add that file to the command";
 
@@ -66,8 +66,8 @@ final class RestorePlanner {
                 .toList();
     }
 
-    /** @param damage says what is wrong with a file; called only for those that would be chosen, because it reads them */
-    static RestorePlan plan(BackupSet set, Function<Path, Optional<String>> damage) {
+    /** Plans a restore. {@code damage} says what is wrong with a file; it reads that, so it gets only those that would be chosen. */
+    public static RestorePlan plan(BackupSet set, Function<Path, Optional<String>> damage) {
         return new RestorePlanner(set, damage).plan();
     }
 

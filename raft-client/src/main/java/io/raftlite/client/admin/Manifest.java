@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -10,6 +10,7 @@ import io.raftlite.common.Platform;
 import io.raftlite.protocol.BackupOrigin;
 import io.raftlite.tls.TextFiles;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -100,18 +101,18 @@ record Manifest(Path file, String node, BackupOrigin origin, SortedMap<String, G
      */
     static void begin(Path directory, List<Groups.Group> groups, boolean mayReplace) throws IOException {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new UsageException(
+            throw new BadPathException(
                     directory + " is no directory, which a backup of all groups is",
                     "give a new directory, or --group");
         }
         if (!mayReplace && Files.exists(directory.resolve(NAME))) {
-            throw TargetFile.exists(directory.resolve(NAME));
+            throw new FileAlreadyExistsException(directory.resolve(NAME).toString());
         }
         for (Groups.Group group : groups) {
             Path file = backup(directory, group.name());
             if (Files.isRegularFile(file)) {
                 if (!mayReplace) {
-                    throw TargetFile.exists(file);
+                    throw new FileAlreadyExistsException(file.toString());
                 }
                 Files.move(file, previous(file), StandardCopyOption.ATOMIC_MOVE);
             }

@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Platform;
@@ -32,9 +32,9 @@ import java.util.stream.Stream;
  *
  * @param named the backups and manifests that the operator has named, and so chosen
  */
-record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> unreadable, Set<Path> named) {
+public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> unreadable, Set<Path> named) {
     /** The group of a file that is neither in the directory of a group nor in a manifest. */
-    static final String NO_GROUP = "";
+    public static final String NO_GROUP = "";
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z.raft'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -44,13 +44,13 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
      *
      * @param isScheduled whether a node has made it by itself
      */
-    record Item(String group, Path file, BackupFile header, Instant time, boolean isScheduled) {
+    public record Item(String group, Path file, BackupFile header, Instant time, boolean isScheduled) {
         BackupOrigin origin() {
             return header.origin();
         }
 
         /** Returns the file, with its index, its age and its size. */
-        String describe(Instant now) {
+        public String describe(Instant now) {
             String size = header.keys()
                     .map(count -> ", " + DisplayText.count(count, "key"))
                     .orElse(header.isEmpty() ? ", empty" : "");
@@ -60,20 +60,20 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
     }
 
     /** A backup or a manifest that is missing or damaged. A set knows only of damage at the start of a file. */
-    record Unreadable(String group, Path file, String reason) {
+    public record Unreadable(String group, Path file, String reason) {
         /** Returns whether it is a backup that can be opened, so that only its content is wrong. */
-        boolean isDamagedBackup() {
+        public boolean isDamagedBackup() {
             return !Manifest.isManifest(file) && Files.isReadable(file);
         }
     }
 
     /** Reads directories, and files that the operator has chosen in them or elsewhere. */
-    static BackupSet read(List<Path> paths) throws IOException {
+    public static BackupSet read(List<Path> paths) throws IOException {
         BackupSet set = new BackupSet(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
         Set<Path> seen = new HashSet<>();
         for (Path path : paths) {
             if (path.toString().isBlank() || !(Files.isDirectory(path) || Files.isRegularFile(path))) {
-                throw new UsageException("there is no file " + path, "give the path of a backup");
+                throw new BadPathException("there is no file " + path, "give the path of a backup");
             }
             if (Files.isDirectory(path) && seen.add(path.toRealPath())) {
                 set.addDirectory(path);
@@ -85,7 +85,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
             }
         }
         if (set.manifests.isEmpty() && set.items.isEmpty() && set.unreadable.isEmpty()) {
-            throw new UsageException(paths.get(0) + " is a directory without backups", "give the path of a backup");
+            throw new BadPathException(paths.get(0) + " is a directory without backups", "give the path of a backup");
         }
         return set;
     }
@@ -160,7 +160,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
             items.add(item(groupInName(BackupFile.read(file)), file));
             named.add(file);
         } catch (IOException damaged) {
-            throw new UsageException(
+            throw new BadPathException(
                     file + ": " + reason(damaged), "name a backup, or a manifest in one of the directories");
         }
     }
@@ -182,7 +182,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
     }
 
     /** Reads a whole backup, and returns what is wrong with it. */
-    static Optional<String> damage(Path file) {
+    public static Optional<String> damage(Path file) {
         try {
             BackupFile.verify(file);
             return Optional.empty();
@@ -196,7 +196,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
     }
 
     /** Returns whether these are the backups of nodes with groups. */
-    boolean hasGroups() {
+    public boolean hasGroups() {
         return !manifests.isEmpty()
                 || items.stream().anyMatch(item -> !item.group.equals(NO_GROUP))
                 || unreadable.stream().anyMatch(file -> !file.group.equals(NO_GROUP) || Manifest.isManifest(file.file));
@@ -206,7 +206,7 @@ record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> un
      * Returns the candidates for one group, or for a plain node. The manifests do not count then: the operator who names a group
      * may have deleted it, and created it again, to restore it.
      */
-    BackupSet only(String group) {
+    public BackupSet only(String group) {
         // The directory of the group itself may be given, or that of a plain node whose data moves into a group.
         Predicate<Item> isLoose = item -> item.group.equals(NO_GROUP)
                 && (group.equals(NO_GROUP) || List.of(group, NO_GROUP).contains(groupInName(item.header)));

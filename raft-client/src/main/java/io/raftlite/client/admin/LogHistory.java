@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import io.raftlite.protocol.BackupOrigin;
 import java.util.ArrayList;

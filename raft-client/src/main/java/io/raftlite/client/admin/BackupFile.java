@@ -1,4 +1,4 @@
-package io.raftlite.client.cli;
+package io.raftlite.client.admin;
 
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.protocol.BackupFormat;
@@ -22,7 +22,7 @@ import okio.Okio;
  * @param cluster the name of the cluster; that of a group ends with a slash and the group
  * @param keys the number of keys, if it is the backup of a store
  */
-record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
+public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
     /** The magic bytes of a key-value store's content. A u64 with the number of keys follows. */
     private static final String STORE = "RLKV\1";
 
@@ -31,7 +31,7 @@ record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
      *
      * @throws IOException if it cannot be read, or saying why it is no good backup
      */
-    static BackupFile verify(Path file) throws IOException {
+    public static BackupFile verify(Path file) throws IOException {
         try {
             BackupFormat.verify(file);
         } catch (BackupFormat.BadBackupException bad) {
@@ -41,7 +41,7 @@ record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
     }
 
     /** Reads only the start of a file; empty if it is no backup. */
-    static Optional<BackupFile> peek(Path file) throws FileSystemException {
+    public static Optional<BackupFile> peek(Path file) throws FileSystemException {
         try {
             return Optional.of(read(file));
         } catch (FileSystemException unreadable) {
@@ -97,7 +97,7 @@ record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
     }
 
     /** Returns index, time and number of keys as far as they are known, each after a comma. */
-    String details() {
+    public String details() {
         return origin.index().map(last -> ", index " + last).orElse("")
                 + origin.time().map(made -> ", made " + made).orElse("")
                 + keys.map(count -> ", " + DisplayText.count(count, "key")).orElse("");
