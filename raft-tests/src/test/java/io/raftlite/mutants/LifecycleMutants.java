@@ -12,19 +12,22 @@ final class LifecycleMutants {
     /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
     private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
             Map.entry("a wiped founder ignores the calls of its members", 48L),
-            Map.entry("a wiped sole founder keeps its second cluster", 181L),
-            Map.entry("a late founder founds its group again with a joiner's vote", 302L),
+            Map.entry("a wiped sole founder keeps its second cluster", 261L),
+            Map.entry("a late founder founds its group again with a joiner's vote", 59L),
             Map.entry("a new log gets its id after its first commands", 472L),
             Map.entry("the catalog ignores the names of fixed groups", 259L),
             Map.entry("a removed node keeps its deleted groups", 75L),
             Map.entry("a name is used again while its deleted group may serve", 76L),
             Map.entry("a report brings a deleted group back", 1041L),
+            Map.entry("a stored plan does not isolate its survivor", 73L),
             Map.entry("a majority of the survivors elects the first leader", 661L),
-            Map.entry("a recovery ignores a move that only the catalog knows", 172L),
+            Map.entry("a recovery ignores a move that only the catalog knows", 546L),
             Map.entry("wiped founders of several voters go on", 129L),
-            Map.entry("a wiped founder takes its recovered cluster for another one", 257L),
+            Map.entry("a wiped founder takes its recovered cluster for another one", 1336L),
             Map.entry("a missing last log file passes for a shorter log", 71L),
-            Map.entry("a log from a backup forgets its keys", 108L));
+            Map.entry("a log from a backup forgets its keys", 579L),
+            Map.entry("two logs from one backup begin at one index", 303L),
+            Map.entry("a second plan keeps the orders of the first", 107L));
 
     private LifecycleMutants() {}
 

@@ -68,7 +68,8 @@ public final class EngineClassLoader extends ClassLoader {
             substitutes(SimJdk.class, SimFiles.class, SimWiring.class, OfflineRecovery.class);
 
     /** The packages of the node and of the transport, and those that they share with the client. */
-    private static final Pattern REDIRECTED = Pattern.compile("io\\.raftlite\\.(node|http|common|protocol)\\.");
+    private static final Pattern REDIRECTED = Pattern.compile(
+            "io\\.raftlite\\.(node|http|common|protocol|client\\.(admin|doctor))\\.|io\\.raftlite\\.client\\.http\\.Deadline");
 
     /** The parts of the simulator that lie in the packages of the node and of the transport. */
     private static final Pattern SIMULATOR =

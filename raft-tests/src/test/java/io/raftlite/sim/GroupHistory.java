@@ -48,6 +48,9 @@ final class GroupHistory {
     /** Whether a restore or a recovery may have undone writes. */
     boolean mayRewind;
 
+    /** Whether a backup was sent to it, also one that it cannot read. */
+    boolean gotBackup;
+
     /** Whether it has no majority among the survivors of a disaster, and has had no leader since. */
     boolean isCutOff;
 

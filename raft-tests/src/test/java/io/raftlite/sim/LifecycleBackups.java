@@ -3,6 +3,8 @@ package io.raftlite.sim;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.http.Problem;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.sim.NumberList.Summary;
@@ -10,12 +12,16 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import okhttp3.Headers;
@@ -31,6 +37,8 @@ final class LifecycleBackups {
         RESTORE_INTO_NEW_GROUP,
         /** Deletes a group, and creates it from a backup, once or twice. */
         CREATE_FROM_BACKUP,
+        /** Saves all groups to a directory, deletes one or wipes all disks, and restores the directory. */
+        RESTORE_DIRECTORY,
         /** Wipes all disks, founds the cluster again, and restores the latest backup of each name. */
         RESTORE_INTO_NEW_CLUSTER,
         /** Wipes all disks of plain nodes, and starts the founders with {@code --restore}. */
@@ -59,7 +67,10 @@ final class LifecycleBackups {
     private final List<BackupFile> files = new ArrayList<>();
 
     /** For each name, the backup from which all its groups are created. */
-    private final Map<String, BackupFile> firstStates = new HashMap<>();
+    private final Map<String, BackupFile> firstStates = new TreeMap<>();
+
+    /** Where the operator has saved all groups; null before that. */
+    private Path directory;
 
     private boolean hasLostAllDisks;
 
@@ -101,6 +112,7 @@ final class LifecycleBackups {
                 !run.settings().isPlain() && run.operator().client().delete(file.name) && create(file) && restore(file);
             case CREATE_FROM_BACKUP ->
                 !run.settings().isPlain() && createFrom(file) && (random.happens(0.5) || createFrom(file));
+            case RESTORE_DIRECTORY -> !run.settings().isPlain() && restoreDirectory();
             case RESTORE_INTO_NEW_CLUSTER -> restoreIntoNewCluster();
             case START_FROM_BACKUP -> run.settings().isPlain() && startFrom(file);
             default -> restore(file);
@@ -112,7 +124,10 @@ final class LifecycleBackups {
         if (copies.isEmpty()) {
             return false;
         }
-        GroupCopy chosen = random.oneOf(copies);
+        return backUp(random.oneOf(copies)).isOk();
+    }
+
+    private SimHttp.Reply backUp(GroupCopy chosen) {
         SimHttp.Reply reply = send(chosen, "GET", "/api/v1/backup", new byte[0], copy -> {
             Consumer<Summary> check = run.checker().data().reads(copy);
             return response -> {
@@ -129,7 +144,63 @@ final class LifecycleBackups {
                 workload.use(chosen);
             }
         }
-        return reply.isOk();
+        return reply;
+    }
+
+    private boolean restoreDirectory() {
+        BooleanSupplier isInterrupted = () -> !run.hasFaults() || run.recovery().hasBegun();
+        if (directory == null) {
+            Path next = Path.of("/backups/" + files.size());
+            int first = files.size();
+            if (!run.operatorMachine()
+                    .execute(
+                            "backup",
+                            isInterrupted,
+                            admin -> admin.backupGroups(next, StandardCopyOption.REPLACE_EXISTING))) {
+                return false;
+            }
+            List<BackupFile> saved = List.copyOf(files.subList(first, files.size()));
+            if (saved.isEmpty() || saved.stream().anyMatch(file -> firstStates.containsKey(file.name))) {
+                return false;
+            }
+            saved.forEach(file -> firstStates.put(file.name, file));
+            directory = next;
+        }
+        if (isInterrupted.getAsBoolean()) {
+            return false;
+        }
+        if (!hasLostAllDisks && random.happens(0.5)) {
+            hasLostAllDisks = true;
+            run.foundAgain(Optional.empty());
+            run.threads()
+                    .sleep(random.between(0, 6)
+                            * run.settings().electionTimeout().toNanos());
+        } else {
+            run.operator().client().delete(random.oneOf(List.copyOf(firstStates.keySet())));
+        }
+        return run.operatorMachine()
+                .execute("restore", isInterrupted, admin -> admin.forced().restoreGroups(List.of(directory)));
+    }
+
+    /** Returns the backup of a group at one of its addresses, for the shipped client. */
+    SimHttp.Reply download(URI group) {
+        return copyAt(group).map(this::backUp).orElse(SimHttp.Reply.REFUSED);
+    }
+
+    /** Sends a backup of the shipped client, for a group that exists or for a new one. */
+    SimHttp.Reply upload(URI node, String path, byte[] backup) {
+        if (path.startsWith(ClientRequest.RESTORE_GROUP)) {
+            String name = path.substring(ClientRequest.RESTORE_GROUP.length(), path.indexOf('?'));
+            return run.operator().client().create(SimSockets.node(node.getHost()), name, path, backup);
+        }
+        return copyAt(node)
+                .map(target -> upload(target, backup, copy -> restores(copy, NumberList.summaryIn(backup))))
+                .orElse(SimHttp.Reply.REFUSED);
+    }
+
+    private Optional<GroupCopy> copyAt(URI group) {
+        return Optional.ofNullable(run.host(SimSockets.node(group.getHost())).copy(Endpoint.groupName(group)))
+                .filter(GroupCopy::runs);
     }
 
     private boolean create(BackupFile file) {
@@ -279,8 +350,11 @@ final class LifecycleBackups {
         NodeId node = target.id();
         List<Consumer<SimHttp.Reply>> receivers = new ArrayList<>();
         CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
-        Runnable executing = () -> Optional.ofNullable(target.host.copy(target.group.name))
-                .ifPresent(copy -> receivers.add(observer.executes(copy)));
+        Runnable executing =
+                () -> Optional.ofNullable(target.host.copy(target.group.name)).ifPresent(copy -> {
+                    copy.group.gotBackup |= body.length > 0;
+                    receivers.add(observer.executes(copy));
+                });
         Headers headers = Headers.of("Content-Type", "application/octet-stream");
         run.http()
                 .send(

@@ -3,17 +3,23 @@ package io.raftlite.sim;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.raftlite.NodeId;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.RequestContent;
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.catalog.CatalogRoutes;
-import io.raftlite.placement.Plan;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import okhttp3.Headers;
 
 /**
@@ -31,6 +37,8 @@ final class LifecycleClient {
     static final NodeId SELF = NodeId.of("operator");
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final int ATTEMPTS = 4;
+    private static final Pattern GROUP_CHANGE =
+            Pattern.compile(CatalogRoutes.GROUPS + "/(?<name>\\w+)\\?(index=(?<index>\\d+)|id=(?<id>\\w*))");
     private static final Headers JSON = Headers.of("Content-Type", "application/json");
 
     /** @param name of the group that it creates, moves or deletes; empty for any other request */
@@ -49,17 +57,17 @@ final class LifecycleClient {
         return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"on\":[\"" + nodes + "\"]}");
     }
 
-    /** Creates a group on the nodes that the cluster chooses. */
-    boolean create(String name, int replicas) {
-        return change("PUT", name, "{\"kind\":\"" + LifecycleProgram.KIND + "\",\"replicas\":" + replicas + "}");
-    }
-
-    /** Creates a group from a backup, on up to three nodes. It names no target, so it is sent only once. */
+    /** Creates a group from a backup, on up to three nodes. */
     boolean create(String name, byte[] backup) {
         List<String> on =
                 run.checker().nodes().stream().limit(3).map(NodeId::value).toList();
-        NodeId node = NodeId.of(random.oneOf(on));
-        String path = "/api/v1/restore/" + name + "?kind=" + LifecycleProgram.KIND + "&on=" + String.join(",", on);
+        String path =
+                ClientRequest.RESTORE_GROUP + name + "?kind=" + LifecycleProgram.KIND + "&on=" + String.join(",", on);
+        return create(NodeId.of(random.oneOf(on)), name, path, backup).isOk();
+    }
+
+    /** Sends the backup for a new group. The request names no target, so it is sent only once. */
+    SimHttp.Reply create(NodeId node, String name, String path, byte[] backup) {
         CompletableFuture<SimHttp.Reply> result = new CompletableFuture<>();
         CatalogChecker catalogs = run.checker().catalogs();
         run.nemesis().aimAt(run.host(node));
@@ -76,7 +84,7 @@ final class LifecycleClient {
         run.threads().await(result::isDone, 4 * TIMEOUT_NANOS);
         SimHttp.Reply reply = result.getNow(SimHttp.Reply.TIMEOUT);
         run.note(() -> node + " responds to " + path + ": " + reply.status() + " " + reply.text());
-        return reply.isOk();
+        return reply;
     }
 
     /** Returns the cluster as some node sees it; empty if none responds. */
@@ -88,15 +96,6 @@ final class LifecycleClient {
 
     private NodeId anyNode() {
         return run.operator().anyNodeBut(NodeId.NONE);
-    }
-
-    /** Makes a move of a plan, which has the id of the group already. */
-    boolean move(Plan.Move move) {
-        OverviewResponse.Group group = move.group();
-        String path = CatalogRoutes.GROUPS + "/" + group.name() + "?id=" + group.id();
-        Request request =
-                new Request("POST", path, moveBody(move.from(), move.to()), group.name(), new Target(group.id(), 0));
-        return repeat(request, this::anyNode).isOk();
     }
 
     boolean move(String name, String from, String to) {
@@ -144,7 +143,7 @@ final class LifecycleClient {
      * @param fields more fields of the body, each after a comma
      */
     boolean members(GroupHistory group, String change, NodeId node, String fields) {
-        run.checker().voters().requested(group, change, node);
+        run.checker().voters().requested(group.name, change, node);
         String prefix = prefix(group);
         String url = change.equals("add") ? ",\"url\":\"" + SimSockets.address(node) + prefix + "\"" : "";
         String body = "{\"change\":\"" + change + "\",\"id\":\"" + node + "\"" + url + fields + "}";
@@ -191,6 +190,38 @@ final class LifecycleClient {
             run.threads().sleep(random.between(0, SECOND / 2));
         }
         return SimHttp.Reply.TIMEOUT;
+    }
+
+    /** Makes one attempt of a request of the shipped client, and tells the checker what it asks for. */
+    SimHttp.Reply attempt(URI node, ClientRequest request) {
+        String method = request.content().map(RequestContent::method).orElse(request.isWrite() ? "DELETE" : "GET");
+        String body = request.content()
+                .map(content -> new String(content.bytes(), StandardCharsets.UTF_8))
+                .orElse("");
+        Matcher change = GROUP_CHANGE.matcher(request.pathAndQuery());
+        boolean isOfGroup = change.matches();
+        if (request.isWrite() && request.pathAndQuery().equals("/api/v1/members")) {
+            JsonObject json = JsonParser.parseString(body).getAsJsonObject();
+            run.checker()
+                    .voters()
+                    .requested(
+                            Endpoint.groupName(node),
+                            json.get("change").getAsString(),
+                            NodeId.of(json.get("id").getAsString()));
+        }
+        Target target = !isOfGroup
+                ? null
+                : change.group("id") == null
+                        ? new Target("", Long.parseLong(change.group("index")))
+                        : new Target(change.group("id"), 0);
+        return attempt(
+                new Request(
+                        method,
+                        node.getPath() + request.pathAndQuery(),
+                        body,
+                        isOfGroup ? change.group("name") : "",
+                        target),
+                SimSockets.node(node.getHost()));
     }
 
     private SimHttp.Reply attempt(Request request, NodeId node) {

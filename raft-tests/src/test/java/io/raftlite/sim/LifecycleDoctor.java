@@ -69,7 +69,13 @@ final class LifecycleDoctor {
                 return false;
             }
             if (!difference.isEmpty() && checker.root() != null) {
+                int givenUp = replaced.size();
                 repair();
+                if (replaced.size() > givenUp) {
+                    // Each node is given up once, and ClusterAdmin may wait a minute for it. The cluster's time begins
+                    // then.
+                    deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
+                }
             }
         }
         return true;

@@ -50,7 +50,10 @@ class LifecycleFaultsTest {
             33_006_983L,
             33_007_397L,
             33_009_398L,
-            33_009_899L);
+            33_009_899L,
+            34_000_195L,
+            34_003_540L,
+            34_004_798L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 

@@ -180,7 +180,7 @@ final class LifecycleHost implements SimMachine {
                         LifecycleExcuse.HALT_ON_SHORT_DISK,
                         volume.wasShort()
                                 && (run.settings().hasDatabases()
-                                        || copies.values().stream().anyMatch(copy -> copy.group.mayRewind)))
+                                        || copies.values().stream().anyMatch(copy -> copy.group.gotBackup)))
                 || run.excuse(LifecycleExcuse.HALT_ON_DAMAGED_DISK, isDamaged)
                 || run.excuse(
                         LifecycleExcuse.HALT_OF_LOST_NODE,

@@ -3,22 +3,18 @@ package io.raftlite.sim;
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
 import io.raftlite.NodeId;
-import io.raftlite.placement.Plan;
-import io.raftlite.placement.Planner;
-import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.client.MovePlan;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The operator of a {@link LifecycleRun} who leaves the choice of nodes to the shipped {@link Planner}, while the other operators and
- * the faults go on. Its commands overlap, and it plans with the overview of any node, which may be out of date.
+ * The operator of a {@link LifecycleRun} who leaves the choice of nodes to the shipped {@code ClusterAdmin}, while the other operators
+ * and the faults go on. Its commands overlap, and are interrupted.
  */
 final class LifecyclePlacement {
     enum Operation {
@@ -35,56 +31,11 @@ final class LifecyclePlacement {
     /** The other operators leave these groups alone, so that there is something to balance. */
     private static final List<String> OWN_NAMES = List.of("p", "q", "r");
 
-    /** The moves of one command, as {@code GroupMover} makes them: a few groups at a time, and the moves of one group in turn. */
-    private final class Mover {
-        private final List<Plan.Move> waiting;
-        private final Set<String> moving = new HashSet<>();
-        private final boolean isOfFaults = run.hasFaults();
-        private boolean hasFailed;
-
-        private Mover(Plan plan) {
-            this.waiting = new ArrayList<>(plan.moves());
-        }
-
-        /** Returns whether all moves are done. After a failure or an interruption, the cluster ends those that have begun. */
-        private boolean makeAll() {
-            long parallel = random.between(1, 4);
-            while (!hasFailed && !(waiting.isEmpty() && moving.isEmpty())) {
-                Optional<Plan.Move> next = waiting.stream()
-                        .filter(move -> moving.size() < parallel
-                                && !moving.contains(move.group().name()))
-                        .findFirst();
-                if (next.isEmpty()) {
-                    int count = moving.size();
-                    run.threads().await(() -> moving.size() < count, 60 * SECOND);
-                    hasFailed |= moving.size() == count;
-                } else if (isOfFaults && (!mayOperate() || random.happens(settings.interruptions()))) {
-                    run.count(LifecycleSituation.PLAN_INTERRUPTED, true);
-                    return false;
-                } else {
-                    begin(next.get());
-                }
-            }
-            return !hasFailed;
-        }
-
-        private void begin(Plan.Move move) {
-            waiting.remove(move);
-            moving.add(move.group().name());
-            run.count(LifecycleSituation.PLAN_CONTINUES_A_MOVE, move.isInProgress());
-            run.eventQueue().in(0, () -> {
-                boolean isDone = client.move(move);
-                run.count(LifecycleSituation.PLANNED_MOVE_DONE, isDone);
-                hasFailed |= !isDone;
-                moving.remove(move.group().name());
-            });
-        }
-    }
+    private static final Duration WAIT = Duration.ofSeconds(20);
 
     private final LifecycleRun run;
     private final LifecycleChecker checker;
     private final PlacementSettings settings;
-    private final LifecycleClient client;
     private final Lots random;
     private final Map<NodeId, String> zones = new TreeMap<>();
 
@@ -92,7 +43,6 @@ final class LifecyclePlacement {
         this.run = run;
         this.checker = run.checker();
         this.settings = run.settings().placement();
-        this.client = run.operator().client();
         this.random = random;
         LifecycleSettings.IDS.forEach(id -> zones.put(NodeId.of(id), random.oneOf(settings.zones())));
     }
@@ -165,26 +115,38 @@ final class LifecyclePlacement {
         String name = random.oneOf(Stream.concat(OWN_NAMES.stream(), run.settings().names().stream())
                 .toList());
         int replicas = random.oneOf(List.of(1, 2, 3, 3, 3, 3, 3, 5));
-        return repeat(() -> client.create(name, replicas));
+        return repeat(() -> execute(
+                "create " + name, admin -> admin.createGroup(name, LifecycleProgram.KIND, replicas, Duration.ZERO)));
     }
 
-    /** Does what {@code groups rebalance --yes} does. */
+    /** Does what {@code groups rebalance --yes} does, and returns whether no group was skipped. */
     boolean rebalance() {
-        return client.overview().map(Planner::rebalance).filter(this::make).isPresent();
+        List<MovePlan.Skipped> skipped = new ArrayList<>();
+        boolean isDone = execute("rebalance", admin -> {
+            MovePlan plan = admin.planRebalance();
+            skipped.addAll(plan.skipped());
+            run.count(LifecycleSituation.PLAN_SKIPS_A_GROUP, !skipped.isEmpty());
+            run.count(
+                    LifecycleSituation.PLAN_CONTINUES_A_MOVE,
+                    plan.moves().stream().anyMatch(MovePlan.Move::isInProgress));
+            admin.moveGroups(
+                    plan,
+                    (int) random.between(1, 4),
+                    WAIT,
+                    move -> run.count(LifecycleSituation.PLANNED_MOVE_DONE, true));
+        });
+        return isDone && skipped.isEmpty();
     }
 
-    /** Returns whether all moves are done, and no group was skipped. */
-    private boolean make(Plan plan) {
-        run.note(() -> "the planner moves "
-                + plan.moves().stream()
-                        .map(move -> move.group().name() + " from " + move.from() + " to " + move.to())
-                        .toList()
-                + ", and skips "
-                + plan.skipped().stream()
-                        .map(skipped -> skipped.group().name() + ": " + skipped.reason())
-                        .toList());
-        run.count(LifecycleSituation.PLAN_SKIPS_A_GROUP, !plan.skipped().isEmpty());
-        return new Mover(plan).makeAll() && plan.skipped().isEmpty();
+    /** After an interruption, the cluster ends the changes that have begun. */
+    private boolean execute(String name, OperatorMachine.Command command) {
+        boolean isOfFaults = run.hasFaults();
+        BooleanSupplier isInterrupted = () -> {
+            boolean stops = isOfFaults && (!mayOperate() || random.happens(settings.interruptions()));
+            run.count(LifecycleSituation.PLAN_INTERRUPTED, stops);
+            return stops;
+        };
+        return run.operatorMachine().execute(name, isInterrupted, command);
     }
 
     private boolean shrink(NodeId node) {
@@ -195,20 +157,9 @@ final class LifecyclePlacement {
         return isRemoved;
     }
 
-    /** Does what {@code members remove} does: the node's groups move, it leaves those that cannot, and then the catalog. */
+    /** Does what {@code members remove} does. */
     boolean remove(NodeId node) {
-        boolean isOfFaults = run.hasFaults();
-        Optional<OverviewResponse> cluster = client.overview();
-        if (cluster.isEmpty() || !make(Planner.remove(cluster.get(), node.value()))) {
-            return false;
-        }
-        for (GroupHistory group : run.operator().liveGroups()) {
-            if (group.committed.contains(node)
-                    && ((isOfFaults && !mayOperate()) || !client.members(group, "remove", node, ""))) {
-                return false;
-            }
-        }
-        return true;
+        return execute("remove " + node, admin -> admin.removeNode(node.value(), WAIT, step -> run.note(() -> step)));
     }
 
     private boolean changeZone() {

@@ -37,8 +37,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleSettings settings;
     private final EventQueue eventQueue = new EventQueue();
     private final Map<NodeId, LifecycleHost> hosts = new TreeMap<>();
-    private final SimThreads threads =
-            new SimThreads(eventQueue, () -> hosts.values().forEach(LifecycleHost::abandon));
+    private final SimThreads threads = new SimThreads(eventQueue, this::endProcesses);
     private final SimHttp http = new SimHttp(this);
     private final Reachability reachability = new Reachability(this);
     private final LifecycleChecker checker = new LifecycleChecker(this);
@@ -52,6 +51,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleBackups backups;
     private final LifecycleRecovery recovery;
     private final LifecyclePlacement placement;
+    private final OperatorMachine operatorMachine;
     private final Lots random;
     private Optional<byte[]> initialBackup = Optional.empty();
     private boolean hasFaults = true;
@@ -67,6 +67,7 @@ final class LifecycleRun implements SimWorld {
         this.workload = new LifecycleWorkload(this, random);
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
         this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"));
+        this.operatorMachine = new OperatorMachine(this, new Lots(seed, "admin"));
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
@@ -95,6 +96,11 @@ final class LifecycleRun implements SimWorld {
         counts.put("blocked tasks", threads.blocks());
         counts.put("simulated seconds", eventQueue.now() / SECOND);
         return failure;
+    }
+
+    private void endProcesses() {
+        hosts.values().forEach(LifecycleHost::abandon);
+        operatorMachine.jvm().end();
     }
 
     private void begin() {
@@ -257,6 +263,10 @@ final class LifecycleRun implements SimWorld {
     void endAfterSplit() {
         excuse(LifecycleExcuse.LOST_NODES_OUT_OF_REACH, true);
         throw new ClusterSplit();
+    }
+
+    OperatorMachine operatorMachine() {
+        return operatorMachine;
     }
 
     Reachability reachability() {

@@ -142,7 +142,9 @@ final class RecoveryChecker {
                 .toList();
         for (GroupCopy rival : rivals) {
             long nanos = copy.host.uptimeNanos();
-            boolean couldAsk = !rival.host.hasDiskFault()
+            // An empty node only joins the cluster of the plan, so it has nothing to hold back.
+            boolean couldAsk = copy.durableIndex > 0
+                    && !rival.host.hasDiskFault()
                     && !copy.host.hasDiskFault()
                     && survivingMembers(copy.group).contains(rival)
                     && hasMoreThanId(rival)
@@ -162,6 +164,14 @@ final class RecoveryChecker {
         return !group.isDeleted && group.logs.size() == 1 && !group.hasUnrecordedLoss;
     }
 
+    /** A new member may have got nothing but a snapshot in which an earlier disk has its id. */
+    private static boolean knowsItself(GroupCopy copy) {
+        return copy.recorded
+                .member(copy.id())
+                .filter(member -> member.incarnation() == 0 || member.incarnation() == copy.incarnation)
+                .isPresent();
+    }
+
     /** After a restart, a copy with only the id of its log does not know that as committed, and counts as empty. */
     private static boolean hasMoreThanId(GroupCopy copy) {
         long durableIndex = copy.status.durableIndex();
@@ -179,7 +189,7 @@ final class RecoveryChecker {
     static List<GroupCopy> survivingMembers(GroupHistory group) {
         return group.copies.stream()
                 .filter(copy -> copy.isKept() && copy.logId != 0 && copy.logId == group.firstLog())
-                .filter(copy -> group.committed.contains(copy.id()) && copy.recorded.contains(copy.id()))
+                .filter(copy -> group.committed.contains(copy.id()) && knowsItself(copy))
                 .filter(copy -> !group.hasLostDisk(copy.id(), group.committed))
                 .toList();
     }

@@ -104,6 +104,18 @@ public final class SimFiles {
         return exists(path) && !isDirectory(path);
     }
 
+    public static boolean isReadable(Path path) {
+        return exists(path);
+    }
+
+    public static boolean isSameFile(Path one, Path other) {
+        return one.equals(other);
+    }
+
+    public static Path toRealPath(Path path, LinkOption... options) {
+        return path;
+    }
+
     public static boolean isSymbolicLink(Path path) {
         return false;
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -128,6 +129,15 @@ public final class SimJdk {
     public static void sleep(TimeUnit unit, long time) throws InterruptedException {
         awaitInterruptibly(
                 () -> false, unit.toNanos(time) + SimJvm.current().random().between(0, 500 * FaultContext.MILLI));
+    }
+
+    public static void sleep(long millis) throws InterruptedException {
+        awaitInterruptibly(() -> false, millis * FaultContext.MILLI);
+    }
+
+    public static <T> Object take(BlockingQueue<T> queue) throws InterruptedException {
+        awaitInterruptibly(() -> !queue.isEmpty(), SimJvm.FOREVER);
+        return queue.remove();
     }
 
     private static void awaitInterruptibly(BooleanSupplier isDone, long timeoutNanos) throws InterruptedException {

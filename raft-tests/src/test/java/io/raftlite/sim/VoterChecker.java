@@ -26,8 +26,8 @@ final class VoterChecker {
     }
 
     /** Records a request that changes a member without a move. */
-    void requested(GroupHistory group, String change, NodeId node) {
-        (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group.name, node));
+    void requested(String group, String change, NodeId node) {
+        (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group, node));
     }
 
     /** Records that a move is canceled. That removes its target, even if an operator has added it meanwhile. */
