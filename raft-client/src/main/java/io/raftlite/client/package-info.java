@@ -12,19 +12,13 @@
  *   {@link SessionWriter}      numbers writes, so that repeated ones are recognised
  *   {@link RequestQueue}       sends all other requests; both are a {@link BoundedSendQueue}
  *   {@code LeaderRequest}      tries one node after the other until one responds
- *   {@link BackupClient}       sends and receives backups
- * Groups
- *   {@link GroupRequests}      lists them; {@link GroupChanges} creates, moves and deletes one
- *   {@link PlacementRequests}  plans where they go; {@link GroupMover} makes the moves
  * Leases and watches
  *   {@link LeaseRenewer}       renews leases
  *   {@link WatchStream}        one stream of changes, for all watches of the same keys
- * Health
- *   {@link StatusCollector}    asks all nodes
- *   {@link Diagnosis}          finds what is wrong; {@link GroupsExamination}, in several groups
  * </pre>
  *
- * <p>Below this package, {@code batch} sends commands to one node, and {@code http} all other requests. Both are internal.
+ * <p>Below this package, {@code batch} sends commands to one node, and {@code http} all other requests. {@code admin} has the
+ * operations of an administrator, and {@code doctor} the findings. All four are internal.
  */
 // LeaderRequest has no link: Javadoc 17 crashes at a link to a class that implements an interface of a hidden package.
 @NullMarked

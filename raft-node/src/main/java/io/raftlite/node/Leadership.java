@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlite.RaftException;
 import io.raftlite.node.backup.RestoreProtocol;
+import io.raftlite.node.calls.ReplicaCalls;
 import io.raftlite.node.calls.ResultRelay;
+import io.raftlite.node.calls.TypedMachineCalls;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
-import io.raftlite.replica.Replica;
 import io.raftlite.typed.TypedMachine;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,16 +33,13 @@ public final class Leadership {
         void run(Leadership leadership) throws Exception;
     }
 
-    /** Makes a call on the thread of the protocol, and returns the future that it gets. */
-    interface ReplicaCalls {
-        CompletableFuture<Applied> make(BiConsumer<Replica, CompletableFuture<Applied>> call);
-    }
-
     private final long term;
     private final ReplicaCalls calls;
-    private volatile boolean isOver;
+    private final BooleanSupplier isOver;
 
-    Leadership(long term, ReplicaCalls calls) {
+    /** For this library only. */
+    public Leadership(long term, ReplicaCalls calls, BooleanSupplier isOver) {
+        this.isOver = isOver;
         this.term = term;
         this.calls = calls;
     }
@@ -61,7 +58,7 @@ public final class Leadership {
      * certain: another leader may have begun, so fence what the task does. Never blocks.
      */
     public boolean isOver() {
-        return isOver;
+        return isOver.getAsBoolean();
     }
 
     /**
@@ -96,10 +93,5 @@ public final class Leadership {
         requireNonNull(origin, "origin");
         return calls.make(
                 (replica, result) -> replica.submitIf(term, condition, copy, origin, new ResultRelay(result)));
-    }
-
-    /** Called when this node no longer leads, begins to transfer leadership, or is closed. */
-    void end() {
-        isOver = true;
     }
 }

@@ -1,15 +1,15 @@
 package io.raftlite.node;
 
+import static io.raftlite.node.config.NodeTuning.format;
+import static io.raftlite.node.config.NodeTuning.require;
 import static java.util.Objects.requireNonNull;
 
-import io.raftlite.Configuration;
-import io.raftlite.EntryId;
-import io.raftlite.Member;
 import io.raftlite.NodeId;
-import io.raftlite.RaftConfig;
 import io.raftlite.common.Platform;
 import io.raftlite.http.Wire;
 import io.raftlite.node.backup.BackupSchedule;
+import io.raftlite.node.config.GroupSpec;
+import io.raftlite.node.config.NodeTuning;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.ClusterId;
 import io.raftlite.node.storage.GroupsDirectory;
@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.Predicate;
 
 /**
  * The settings of a node; made by {@link #builder} or {@link #joining}.
@@ -53,65 +52,12 @@ public record NodeConfig(
         Tuning tuning) {
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration MIN_HEARTBEAT = Duration.ofMillis(1);
-    private static final Duration MAX_RETRY_TIMEOUT = Duration.ofDays(1);
-    private static final Duration MAX_DRAIN = Duration.ofMinutes(10);
     private static final int MAX_PORT = 65_535;
-    /** Leaves more indexes than any cluster will use. */
-    private static final long MAX_FIRST_INDEX = EntryId.MAX / 2;
 
     private static final int MAX_NAME = 255;
 
-    /** The settings that do not concern the node's identity. The methods of {@link Builder} describe them. */
-    record Tuning(
-            long snapshotBytes,
-            long snapshotBytesPerSecond,
-            boolean leaseReads,
-            int priority,
-            Wire wire,
-            List<String> hosts,
-            Optional<Path> tokens,
-            boolean isMounted,
-            Optional<Executor> callbackExecutor,
-            Optional<TlsConfig> tls,
-            Duration retryTimeout,
-            Duration drain,
-            Duration checkData,
-            Optional<BackupSchedule.Settings> backups,
-            long firstIndex,
-            Optional<Path> restore,
-            boolean hidesCommands,
-            boolean isStandby,
-            String zone) {
-        Tuning {
-            hosts = List.copyOf(hosts);
-            require(snapshotBytes > 0, "snapshotBytes " + snapshotBytes + " must be more than 0");
-            require(snapshotBytesPerSecond > 0, "snapshotRate " + snapshotBytesPerSecond + " must be more than 0");
-            require(
-                    priority >= 0 && priority <= RaftConfig.MAX_PRIORITY,
-                    "priority " + priority + " is not in 0.." + RaftConfig.MAX_PRIORITY);
-            require(
-                    !retryTimeout.isNegative() && retryTimeout.compareTo(MAX_RETRY_TIMEOUT) <= 0,
-                    "retryTimeout " + retryTimeout + " must be 0 or more, and at most " + MAX_RETRY_TIMEOUT);
-            require(
-                    !drain.isNegative() && drain.compareTo(MAX_DRAIN) <= 0,
-                    "drain " + format(drain) + " must be 0 or more, and at most " + format(MAX_DRAIN));
-            require(
-                    backups.stream().allMatch(schedule -> schedule.every().toMinutes() >= 1 && schedule.keep() >= 1),
-                    "backups need an interval of a minute or more, and must keep at least 1");
-            require(
-                    zone.matches("[A-Za-z0-9._-]{0,63}"),
-                    "zone '" + zone + "' must have at most 63 letters, digits, dots, - and _, like eu-1a");
-            require(!checkData.isNegative(), "checkData " + checkData + " must be 0 or more");
-            require(
-                    firstIndex > 0 && firstIndex <= MAX_FIRST_INDEX,
-                    "firstIndex " + firstIndex + " is not in 1.." + MAX_FIRST_INDEX);
-        }
-
-        /** Returns whether the node accepts only TLS. */
-        boolean isEncrypted() {
-            return TlsConfig.isTlsOnly(tls);
-        }
-    }
+    /** What programs cannot read. Its name is part of the canonical constructor, which released programs may call. */
+    record Tuning(NodeTuning settings, GroupSpec group) {}
 
     public NodeConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -129,12 +75,6 @@ public record NodeConfig(
         }
     }
 
-    private static void require(boolean isRight, String sentence) {
-        if (!isRight) {
-            throw new IllegalArgumentException(sentence);
-        }
-    }
-
     /** HTTP headers, which carry the names, lose blanks at both ends. */
     private static void requireName(String setting, String name) {
         boolean isWhole = !name.isEmpty() && name.length() <= MAX_NAME && name.equals(name.strip());
@@ -142,11 +82,6 @@ public record NodeConfig(
                 isWhole && name.chars().noneMatch(Character::isISOControl),
                 setting + " '" + name + "' must have 1 to " + MAX_NAME
                         + " characters, no blank at either end, and no control character");
-    }
-
-    /** Writes a duration in the form that the settings accept. */
-    private static String format(Duration time) {
-        return time.toMillis() + "ms";
     }
 
     /**
@@ -471,7 +406,7 @@ public record NodeConfig(
             require(restore.isEmpty() || !inMemory, "restore needs a data directory, which a node in memory lacks");
             require(firstIndex == 1 || !inMemory, "firstIndex needs a data directory, which a node in memory lacks");
             // While a cluster changes to TLS, members must be reachable by plain requests.
-            boolean isEncrypted = TlsConfig.isTlsOnly(tls);
+            boolean isEncrypted = NodeTuning.isTlsOnly(tls);
             members.replaceAll((id, address) -> Addresses.withScheme(address, isEncrypted));
             require(
                     tokens.isEmpty() || isEncrypted || isLocal(),
@@ -491,25 +426,27 @@ public record NodeConfig(
                     electionTimeout,
                     join,
                     new Tuning(
-                            snapshotBytes,
-                            snapshotRate,
-                            leaseReads,
-                            priority,
-                            wire,
-                            hosts,
-                            tokens,
-                            isMounted,
-                            callbackExecutor,
-                            tls,
-                            retryTimeout,
-                            drain,
-                            checkData,
-                            backups,
-                            firstIndex,
-                            restore,
-                            hidesCommands.orElse(tokens.isPresent()),
-                            isStandby,
-                            zone));
+                            new NodeTuning(
+                                    snapshotBytes,
+                                    snapshotRate,
+                                    leaseReads,
+                                    priority,
+                                    wire,
+                                    hosts,
+                                    tokens,
+                                    isMounted,
+                                    callbackExecutor,
+                                    tls,
+                                    retryTimeout,
+                                    drain,
+                                    checkData,
+                                    backups,
+                                    firstIndex,
+                                    restore,
+                                    hidesCommands.orElse(tokens.isPresent()),
+                                    isStandby,
+                                    zone),
+                            GroupSpec.PLAIN));
         }
 
         private Path defaultDirectory() {
@@ -537,49 +474,31 @@ public record NodeConfig(
     public String clusterId() {
         StringBuilder text = new StringBuilder(clusterName);
         members.keySet().forEach(member -> text.append('\n').append(member.value()));
-        if (tuning.firstIndex() > 1) {
+        if (settings().firstIndex() > 1) {
             // Members with other first entries must never meet.
-            text.append("\n\n").append(tuning.firstIndex());
+            text.append("\n\n").append(settings().firstIndex());
         }
         return ClusterId.of(text.toString());
     }
 
-    /** Returns the first configuration of the cluster: every member votes. It is empty for a node that joins. */
-    Configuration initialConfiguration() {
-        if (join.isPresent()) {
-            return Configuration.EMPTY;
-        }
-        List<Member> voters = members.entrySet().stream()
-                .map(member -> Member.of(member.getKey(), member.getValue().toString(), Member.Kind.VOTER))
-                .toList();
-        return Configuration.ofMembers(voters);
-    }
-
     /** Returns whether clients need a token. */
     public boolean hasTokens() {
-        return tuning.tokens().isPresent();
+        return settings().tokens().isPresent();
     }
 
-    /**
-     * Returns the settings of one of several groups on the port of this node.
-     *
-     * @param isMember chooses its first members
-     * @throws IllegalArgumentException if the group has no such name, or this node is not a member
-     */
-    NodeConfig inGroup(String group, Predicate<NodeId> isMember) {
-        SortedMap<NodeId, URI> chosen = new TreeMap<>(members);
-        chosen.keySet().removeIf(isMember.negate());
-        return inGroup(group, self, chosen, join);
+    /** For this library only. */
+    public NodeTuning settings() {
+        return tuning.settings;
     }
 
-    /** Returns the settings of a group of the catalog, which says who this node is in it. The addresses of ports are hints. */
-    NodeConfig inGroup(String group, NodeId id, Map<NodeId, URI> nodes) {
-        SortedMap<NodeId, URI> all = new TreeMap<>(nodes);
-        all.put(id, advertise);
-        return inGroup(group, id, all, Optional.empty());
+    /** For this library only. */
+    public GroupSpec group() {
+        return tuning.group;
     }
 
-    private NodeConfig inGroup(String group, NodeId id, SortedMap<NodeId, URI> chosen, Optional<URI> via) {
+    /** For this library only. */
+    public NodeConfig inGroup(GroupSpec spec, NodeId id, SortedMap<NodeId, URI> chosen, Optional<URI> via) {
+        String group = spec.name();
         chosen.replaceAll((member, address) -> Addresses.inGroup(address, group));
         return new NodeConfig(
                 name + "/" + group,
@@ -594,7 +513,7 @@ public record NodeConfig(
                 heartbeat,
                 electionTimeout,
                 via.map(contact -> Addresses.inGroup(contact, group)),
-                tuning);
+                new Tuning(settings(), spec));
     }
 
     /** Returns the directory for large request bodies and responses that do not stay in memory. */

@@ -32,11 +32,6 @@ public final class NodeException extends Exception {
         this.withFlags = message;
     }
 
-    /** Wraps a failure whose message says what to do already. */
-    static NodeException of(Exception cause) {
-        return new NodeException(String.valueOf(cause.getMessage()), cause);
-    }
-
     private static String withSettings(String message) {
         return FLAG.matcher(message).replaceAll(flag -> SETTINGS.getOrDefault(flag.group(), flag.group()));
     }

@@ -10,6 +10,6 @@ public final class OwnRequests {
 
     /** Starts a request that other nodes with the same tokens accept as one of a member. */
     public static Request.Builder to(NodeConfig config, String url) {
-        return PeerApiClient.request(config.tuning().tokens().flatMap(TokenFile::proof), url);
+        return PeerApiClient.request(config.settings().tokens().flatMap(TokenFile::proof), url);
     }
 }

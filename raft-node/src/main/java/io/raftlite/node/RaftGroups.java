@@ -3,9 +3,24 @@ package io.raftlite.node;
 import static java.util.Objects.requireNonNull;
 
 import io.raftlite.NodeId;
+import io.raftlite.node.bootstrap.NodeBootstrap;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
+import io.raftlite.node.cluster.ClusterSurvey;
+import io.raftlite.node.cluster.GroupLocator;
+import io.raftlite.node.cluster.GroupReadiness;
+import io.raftlite.node.cluster.GroupRestorer;
+import io.raftlite.node.cluster.HostedGroups;
+import io.raftlite.node.cluster.ManagedGroups;
+import io.raftlite.node.cluster.MultiGroupRoutes;
+import io.raftlite.node.cluster.RoutedGroups;
+import io.raftlite.node.config.GroupConfigs;
+import io.raftlite.node.group.GroupStarts;
+import io.raftlite.node.group.NodeHandler;
+import io.raftlite.node.group.RunningGroup;
+import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.host.ShutdownHook;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
 import io.raftlite.node.store.StoreBudgets;
@@ -55,7 +70,7 @@ public final class RaftGroups implements AutoCloseable {
 
         private Builder(NodeConfig config) {
             this.config = requireNonNull(config, "config");
-            if (config.tuning().restore().isPresent()) {
+            if (config.settings().restore().isPresent()) {
                 throw new IllegalArgumentException(
                         "a backup has one group, so a node with groups cannot start from one;"
                                 + " start the nodes without it, and then run: raft-client restore DIR");
@@ -150,8 +165,7 @@ public final class RaftGroups implements AutoCloseable {
                 kinds.put(kind, (name, group, birth) -> start(group, machine(factory, name), birth)));
         BiConsumer<String, RaftNode> listener = builder.onStart;
         if (builder.hasStores) {
-            kinds.put(
-                    CatalogRoutes.STORE, (name, group, birth) -> RaftNode.startStore(host, group, stores.get(), birth));
+            kinds.put(CatalogRoutes.STORE, (name, group, birth) -> GroupStarts.store(host, group, stores.get(), birth));
         }
         this.managed = kinds.isEmpty()
                 ? Optional.empty()
@@ -160,8 +174,8 @@ public final class RaftGroups implements AutoCloseable {
                         listener.accept(name, group);
                     }
                 }));
-        this.admin = managed.map(
-                own -> new GroupAdmin(own, own::isFixed, config.tuning().firstIndex()));
+        this.admin = managed.map(own ->
+                new GroupAdmin(own.catalog(), own::isFixed, config.settings().firstIndex()));
         this.restorer = managed.map(
                 own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
@@ -190,7 +204,7 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     private Optional<NodeHandler> handler(String group) {
-        return groups.find(group).map(RaftNode::nodeHandler);
+        return groups.find(group).map(RunningGroup::nodeHandler);
     }
 
     /**
@@ -238,9 +252,9 @@ public final class RaftGroups implements AutoCloseable {
         return start(name, member -> chosen.contains(member.value()), group -> start(group, machine, Optional.empty()));
     }
 
-    private RaftNode start(NodeConfig group, StateMachine machine, Optional<NodeBootstrap.CatalogIdentity> birth)
+    private RunningGroup start(NodeConfig group, StateMachine machine, Optional<NodeBootstrap.CatalogIdentity> birth)
             throws NodeException {
-        return RaftNode.start(host, group, host.budgetsOfGroup(), machine, (node, api) -> api, birth);
+        return RunningGroup.start(host, group, host.budgetsOfGroup(), machine, (node, api) -> api, birth);
     }
 
     private void requireKnown(String group, Set<String> ids) {
@@ -257,11 +271,11 @@ public final class RaftGroups implements AutoCloseable {
 
     /** Starts a group with the key-value store as its state machine, on all members. */
     public RaftNode store(String name) throws NodeException {
-        return start(name, member -> true, group -> RaftNode.startStore(host, group, stores.get(), Optional.empty()));
+        return start(name, member -> true, group -> GroupStarts.store(host, group, stores.get(), Optional.empty()));
     }
 
     private interface Start {
-        RaftNode with(NodeConfig config) throws NodeException;
+        RunningGroup with(NodeConfig config) throws NodeException;
     }
 
     private RaftNode start(String name, Predicate<NodeId> isMember, Start start) throws NodeException {
@@ -269,11 +283,12 @@ public final class RaftGroups implements AutoCloseable {
         locator.opening();
         try {
             return groups.start(name, () -> {
-                if (managed.isPresent()) {
-                    managed.get().claimDirectory(name, Optional.empty());
-                }
-                return start.with(config.inGroup(name, isMember));
-            });
+                        if (managed.isPresent()) {
+                            managed.get().claimDirectory(name, Optional.empty());
+                        }
+                        return start.with(GroupConfigs.fixed(config, name, isMember));
+                    })
+                    .node();
         } finally {
             locator.opened();
             managed.ifPresent(ManagedGroups::wake);
@@ -409,14 +424,17 @@ public final class RaftGroups implements AutoCloseable {
 
     /** Returns the groups that were started here, by name. */
     public Map<String, RaftNode> groups() {
-        Map<String, RaftNode> all = new TreeMap<>(groups.all());
+        Map<String, RaftNode> all = new TreeMap<>();
+        groups.all().forEach((name, group) -> all.put(name, group.node()));
         managed.ifPresent(own -> all.remove(Catalog.NAME));
         return Collections.unmodifiableMap(all);
     }
 
     /** Returns a group that was started here. */
     public Optional<RaftNode> find(String name) {
-        return managed.isPresent() && name.equals(Catalog.NAME) ? Optional.empty() : groups.find(name);
+        return managed.isPresent() && name.equals(Catalog.NAME)
+                ? Optional.empty()
+                : groups.find(name).map(RunningGroup::node);
     }
 
     /**
@@ -439,7 +457,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /** Returns the group of the catalog, which {@link #find} hides. */
     Optional<RaftNode> catalog() {
-        return groups.find(Catalog.NAME);
+        return groups.find(Catalog.NAME).map(RunningGroup::node);
     }
 
     /** Completes when the node is closed. Fails with the cause if a group halts and no other one runs. */

@@ -43,9 +43,4 @@ public record TlsConfig(
     public static TlsConfig of(Path certificate, Path key, Path authorities) {
         return new TlsConfig(certificate, key, authorities, Optional.empty(), false, false);
     }
-
-    /** Returns whether a node with these settings accepts only TLS. */
-    static boolean isTlsOnly(Optional<TlsConfig> files) {
-        return files.filter(tls -> !tls.isTransition()).isPresent();
-    }
 }

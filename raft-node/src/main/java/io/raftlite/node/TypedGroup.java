@@ -4,6 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftlite.RaftException;
 import io.raftlite.common.ConditionWait;
+import io.raftlite.node.calls.TypedMachineCalls;
+import io.raftlite.node.cluster.RoutedGroups;
+import io.raftlite.node.group.StateReads;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import io.raftlite.typed.Codec;

@@ -202,7 +202,7 @@ class AnyMemberTest {
     /** Stops the leader abruptly, and starts it again. */
     private void killLeader() throws Exception {
         RaftNode leader = leader();
-        leader.halt(new AssertionError("the test ends this node"));
+        leader.group().halt(new AssertionError("the test ends this node"));
         leader.close();
         start(leader.config().name());
     }

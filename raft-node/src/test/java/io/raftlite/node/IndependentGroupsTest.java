@@ -223,7 +223,7 @@ class IndependentGroupsTest {
         old.isQuerying.await();
         halt("orders", FULL);
         failures.clear();
-        halted.lifecycle().closed().get(1, MINUTES);
+        halted.group().lifecycle().closed().get(1, MINUTES);
         // The attempt that has closed the group would open it before this one.
         create("other");
 

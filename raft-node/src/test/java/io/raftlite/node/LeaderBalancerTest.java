@@ -40,7 +40,7 @@ class LeaderBalancerTest {
                 atB.add(b.group(name, new Sum()));
             }
             for (RaftNode group : atA) {
-                group.engine().await(Status::isLeader, LIMIT).get();
+                group.group().engine().await(Status::isLeader, LIMIT).get();
                 group.submit(Sum.number(1)).get();
             }
             try {
@@ -49,10 +49,10 @@ class LeaderBalancerTest {
 
                 b.setDrained(false);
 
-                CompletableFuture<Status> taken = atB.get(1).engine().await(Status::isLeader, LIMIT);
+                CompletableFuture<Status> taken = atB.get(1).group().engine().await(Status::isLeader, LIMIT);
                 while (!taken.isDone()) {
                     // Reads keep the slow group from becoming quiescent.
-                    atA.get(0).engine().readNothing().get();
+                    atA.get(0).group().engine().readNothing().get();
                 }
                 assertThat(taken.get().isLeader()).isTrue();
             } finally {

@@ -76,7 +76,7 @@ class LeadershipTest {
     }
 
     private Leadership leadership(long term) {
-        return new Leadership(term, this::call);
+        return new Leadership(term, this::call, () -> false);
     }
 
     @Test

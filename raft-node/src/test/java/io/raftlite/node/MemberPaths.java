@@ -12,7 +12,7 @@ public final class MemberPaths {
     private MemberPaths() {}
 
     public static Set<String> of(RaftNode node) {
-        return node.nodeHandler().memberPaths();
+        return node.group().nodeHandler().memberPaths();
     }
 
     /** Returns the headers with which another node speaks to this one. */

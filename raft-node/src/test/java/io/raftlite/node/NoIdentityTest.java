@@ -89,10 +89,11 @@ class NoIdentityTest {
             node.ready().join();
             ByteBuffer call = CallWriter.calls(List.of(new Call.Transfer(NodeId.of("A"))));
 
-            assertThatThrownBy(() -> node.callContext().take(NodeId.NONE, call.duplicate(), memory))
+            assertThatThrownBy(() -> node.group().callContext().take(NodeId.NONE, call.duplicate(), memory))
                     .isInstanceOfSatisfying(ProblemException.class, refused -> assertThat(refused.problem())
                             .isEqualTo(Problem.UNAUTHORIZED));
-            assertThat(node.callContext().take(NodeId.of("B"), call, memory)).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(node.group().callContext().take(NodeId.of("B"), call, memory))
+                    .succeedsWithin(Duration.ofMinutes(1));
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.node.config.GroupConfigs;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class NodeConfigTest {
     void every_first_member_votes() {
         NodeConfig config = NodeConfig.builder("stock", "A", MEMBERS).build();
 
-        assertThat(config.initialConfiguration().members())
+        assertThat(GroupConfigs.initialMembers(config).members())
                 .containsExactly(
                         Member.of(NodeId.of("A"), "http://localhost:5000", Member.Kind.VOTER),
                         Member.of(NodeId.of("B"), "http://localhost:5001", Member.Kind.VOTER));
@@ -44,8 +45,8 @@ class NodeConfigTest {
         NodeConfig config =
                 one().patience(Duration.ofSeconds(3)).answerOn(direct).build();
 
-        assertThat(config.tuning().retryTimeout()).isEqualTo(Duration.ofSeconds(3));
-        assertThat(config.tuning().callbackExecutor()).containsSame(direct);
+        assertThat(config.settings().retryTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(config.settings().callbackExecutor()).containsSame(direct);
     }
 
     @Test
@@ -56,7 +57,7 @@ class NodeConfigTest {
                 .build();
 
         assertThat(config.join()).contains(contact);
-        assertThat(config.initialConfiguration()).isEqualTo(Configuration.EMPTY);
+        assertThat(GroupConfigs.initialMembers(config)).isEqualTo(Configuration.EMPTY);
     }
 
     @Test

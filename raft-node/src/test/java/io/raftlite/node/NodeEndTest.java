@@ -142,7 +142,7 @@ class NodeEndTest {
             return true;
         });
 
-        node.engine().loop().execute(() -> {
+        node.group().engine().loop().execute(() -> {
             throw new IllegalStateException("as the test wants it");
         });
 

@@ -155,7 +155,7 @@ class OneLogTest {
 
         RaftNode wiped = startPlain("A", alone("second disk", DEFAULT_TIMEOUT));
         CompletableFuture<Long> term = new CompletableFuture<>();
-        wiped.engine().loop().call(replica -> {
+        wiped.group().engine().loop().call(replica -> {
             replica.campaign();
             term.complete(replica.status().term());
         });

@@ -254,7 +254,7 @@ class StartFromBackupTest {
             RaftNode successor = other.find("g").orElseThrow();
             await().atMost(Duration.ofMinutes(1)).until(() -> successor.status().isLeader());
             assertThat(add(successor, 1)).isEqualTo(6);
-            assertThat(reader.find("g").orElseThrow().engine().priorityLimit())
+            assertThat(reader.find("g").orElseThrow().group().engine().priorityLimit())
                     .as("a limit of 0 would keep it from being the last resort")
                     .isPositive();
         }

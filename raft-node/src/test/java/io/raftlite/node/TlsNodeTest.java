@@ -209,7 +209,7 @@ class TlsNodeTest {
                 "A", URI.create("https://localhost:" + port),
                 "B", URI.create("https://" + B + ":" + CLOSED),
                 "C", URI.create("https://" + B + ":" + (CLOSED + 1)));
-        TlsConfig files = config(false, false).build().tuning().tls().orElseThrow();
+        TlsConfig files = config(false, false).build().settings().tls().orElseThrow();
         try (RaftGroups node = RaftGroups.start(NodeConfig.builder("tls", "A", nodes)
                 .tls(files)
                 .listen("127.0.0.1", port)
@@ -291,7 +291,7 @@ class TlsNodeTest {
     void members_speak_tls_to_each_other() throws Exception {
         Map<String, URI> members = Map.of(
                 "A", URI.create("https://localhost:" + port), "B", URI.create("https://localhost:" + FreePorts.next()));
-        TlsConfig files = config(false, false).build().tuning().tls().orElseThrow();
+        TlsConfig files = config(false, false).build().settings().tls().orElseThrow();
 
         try (RaftNode one = KeyValueNode.start(NodeConfig.builder("tls", "A", members)
                         .tls(files)
@@ -315,7 +315,7 @@ class TlsNodeTest {
 
     @Test
     void a_member_needs_one_of_the_names_that_are_set_for_members() throws Exception {
-        TlsConfig files = config(false, false).build().tuning().tls().orElseThrow();
+        TlsConfig files = config(false, false).build().settings().tls().orElseThrow();
         NodeConfig.Builder config = config(false, false)
                 .tls(new TlsConfig(
                         files.certificate(),

@@ -279,7 +279,7 @@ class TypedGroupTest {
 
         assertThat(done(kept)).isEqualTo(7);
         await().atMost(LIMIT)
-                .until(() -> member("A", "far").nodeHandler().clients().inFlight() == 0);
+                .until(() -> member("A", "far").group().nodeHandler().clients().inFlight() == 0);
     }
 
     @Test

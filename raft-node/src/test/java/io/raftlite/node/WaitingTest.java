@@ -204,7 +204,7 @@ class WaitingTest {
         RaftNode node = alone(new Sum());
         CompletableFuture<Applied> first = awaitSum(node, 1);
         awaitWaiters(node, 1);
-        ByteBudget.Share rest = node.engine().budgets().waiters().open();
+        ByteBudget.Share rest = node.group().engine().budgets().waiters().open();
         rest.charge(rest.maxBytes() - 1_500);
         assertThatThrownBy(() -> done(awaitSum(node, 0))).hasCauseInstanceOf(RaftException.Overloaded.class);
         assertThat(response(query(node, "index=1"))).startsWith("HTTP/1.1 503").contains("overloaded");

@@ -135,7 +135,7 @@ class WrongUseTest {
             CompletableFuture<Applied> last = halted.submit(ONE, new Origin.Anonymous());
             last.get(60, TimeUnit.SECONDS);
             assertThat(halted.served().report().status().halted()).isEmpty();
-            halted.halt(new AssertionError("as the test wants it"));
+            halted.group().halt(new AssertionError("as the test wants it"));
 
             assertThatThrownBy(() -> halted.stopped().get(60, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class);
 

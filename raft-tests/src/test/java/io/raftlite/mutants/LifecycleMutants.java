@@ -91,7 +91,7 @@ final class LifecycleMutants {
                                 "if (!founder.mayFound()) { return Optional.of(new Permit(name, true)); } else if (state.isTaken(name)) {"),
                 of(
                         "a removed node keeps its deleted groups",
-                        "node/CatalogProbe.java",
+                        "node/cluster/CatalogProbe.java",
                         ".filter(report -> showsRemoval(report, own) || applied",
                         ".filter(report -> !showsRemoval(report, own) && applied",
                         "a deleted group stays deleted"),
@@ -170,13 +170,13 @@ final class LifecycleMutants {
                         "one log"),
                 of(
                         "a stored plan does not isolate its survivor",
-                        "node/NodeRecovery.java",
+                        "node/recovery/NodeRecovery.java",
                         "group.engine().transport().close();",
                         "",
                         "a plan stays true"),
                 of(
                         "a survivor does not ask the lost nodes again",
-                        "node/NodeRecovery.java",
+                        "node/recovery/PlanApplier.java",
                         "if (!returned.isEmpty()) {",
                         "if (returned == null) {",
                         "a plan stays true"),
@@ -206,7 +206,7 @@ final class LifecycleMutants {
                         "a command is applied once"),
                 of(
                         "two logs from one backup begin at one index",
-                        "node/BackupBootstrap.java",
+                        "node/bootstrap/BackupBootstrap.java",
                         "resumeIndex(Instant.now())",
                         "resumeIndex()",
                         "an index is given out once"));

@@ -175,6 +175,7 @@ class BatchConnectionTest {
         start(config(), "orders");
         ByteBudget.Share unread = node.groups()
                 .get("orders")
+                .group()
                 .engine()
                 .budgets()
                 .clients()

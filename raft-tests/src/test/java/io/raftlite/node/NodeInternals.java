@@ -2,6 +2,9 @@ package io.raftlite.node;
 
 import io.raftlite.Status;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.cluster.HostedGroups;
+import io.raftlite.node.cluster.ManagedGroups;
+import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.storage.DataDirectory;
 import java.lang.reflect.Field;
 import java.util.Map;
@@ -11,7 +14,7 @@ import java.util.Optional;
 public final class NodeInternals {
     private final RaftGroups node;
     private final Field managed = field("managed");
-    private final Map<String, RaftNode> groups;
+    private final Map<String, RunningGroup> groups;
 
     /** @param node may still be starting */
     public NodeInternals(RaftGroups node) {
@@ -38,27 +41,31 @@ public final class NodeInternals {
     }
 
     /** Returns a view of all groups, with the catalog. */
-    public Map<String, RaftNode> groups() {
+    public Map<String, RunningGroup> groups() {
         return groups;
+    }
+
+    public static RunningGroup group(RaftNode node) {
+        return node.group();
     }
 
     /** Returns the catalog as far as the node has applied it; null if it has none. */
     public Catalog.State catalog() {
         return read(managed) instanceof Optional<?> found && found.orElse(null) instanceof ManagedGroups own
-                ? own.state()
+                ? own.catalog().state()
                 : null;
     }
 
     /** Returns the latest status, without reading a clock. */
     public static Status status(RaftNode group) {
-        return group.engine().monitor().published();
+        return group.group().engine().monitor().published();
     }
 
     public static Optional<Throwable> haltCause(RaftNode group) {
-        return group.parts().lifecycle().cause();
+        return group.group().parts().lifecycle().cause();
     }
 
     public static DataDirectory data(RaftNode group) {
-        return group.parts().directory().orElseThrow();
+        return group.group().parts().directory().orElseThrow();
     }
 }

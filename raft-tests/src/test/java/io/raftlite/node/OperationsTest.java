@@ -127,7 +127,7 @@ class OperationsTest {
         nodes.get("C").store("two");
         eventually(() -> get("C", "/readyz?all").statusCode() == 200);
 
-        group("C", "two").halt(new Error("a bug"));
+        group("C", "two").group().halt(new Error("a bug"));
         eventually(() ->
                 findings().stream().anyMatch(what -> what.startsWith("in two: C (") && what.contains("has halted")));
         assertThat(get("C", "/readyz?all").statusCode()).isEqualTo(503);
@@ -229,9 +229,12 @@ class OperationsTest {
 
         // A and C each lack one group, and learn that they may not have these two.
         eventually(() -> ledBy("B").equals(List.of("one", "two")));
-        eventually(() -> List.of("A", "C").stream().anyMatch(id -> ledBy("B").stream()
-                .allMatch(name ->
-                        group(id, name).engine().pin().holds(group(id, name).status()))));
+        eventually(() -> List.of("A", "C").stream()
+                .anyMatch(id -> ledBy("B").stream().allMatch(name -> group(id, name)
+                        .group()
+                        .engine()
+                        .pin()
+                        .holds(group(id, name).status()))));
         assertThat(ledBy("B")).containsExactly("one", "two");
     }
 

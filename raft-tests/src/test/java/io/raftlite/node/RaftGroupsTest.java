@@ -116,7 +116,7 @@ class RaftGroupsTest {
                 .filter(group -> group.status().isLeader())
                 .findFirst()
                 .orElseThrow();
-        leader.halt(new AssertionError("the test ends this node"));
+        leader.group().halt(new AssertionError("the test ends this node"));
         orders.remove(leader);
 
         await().atMost(Duration.ofMinutes(1))
@@ -138,7 +138,7 @@ class RaftGroupsTest {
         List<Integer> codes = new ArrayList<>();
 
         for (RaftNode group : groups) {
-            group.halt(new AssertionError("the test ends this group"));
+            group.group().halt(new AssertionError("the test ends this group"));
             await().atMost(Duration.ofMinutes(1)).until(group.stopped()::isDone);
             codes.add(get(probe, "/livez").statusCode());
         }
@@ -151,7 +151,7 @@ class RaftGroupsTest {
         RaftNode busy = nodes.get("A").group("busy", new Registers());
         RaftNode quiet = nodes.get("A").group("quiet", new Registers());
         ByteBuffer large = ByteBuffer.allocate(1 << 20);
-        ByteBudget.Share ofBusy = busy.engine().budgets().openCalls().open();
+        ByteBudget.Share ofBusy = busy.group().engine().budgets().openCalls().open();
         while (ofBusy.take(1 << 16)) {
             // Stands for commands that wait for a leader.
         }

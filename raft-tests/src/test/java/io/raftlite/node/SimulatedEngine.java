@@ -31,6 +31,7 @@ import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.node.calls.ResultRelay;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.EventLoop;
+import io.raftlite.node.engine.NodeCalls;
 import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.replica.Applied;

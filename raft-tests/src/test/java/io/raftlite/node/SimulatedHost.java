@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import io.raftlite.http.Links;
 import io.raftlite.node.engine.GroupScheduler;
+import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;

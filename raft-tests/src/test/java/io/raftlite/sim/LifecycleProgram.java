@@ -11,6 +11,7 @@ import io.raftlite.node.NodeInternals;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.replica.StateMachine;
@@ -38,7 +39,7 @@ final class LifecycleProgram {
     private final Map<String, NumberList> machines = new HashMap<>();
 
     private final Set<RaftNode> halted = new HashSet<>();
-    private Map<String, RaftNode> groups = Map.of();
+    private Map<String, RunningGroup> groups = Map.of();
     private NodeInternals internals;
     private Catalog.State catalog;
 
@@ -57,7 +58,7 @@ final class LifecycleProgram {
         LifecycleSettings settings = run.settings();
         if (settings.isPlain()) {
             RaftNode node = RaftNode.start(config(), machine(PLAIN), (own, api) -> {
-                groups = Map.of(PLAIN, own);
+                groups = Map.of(PLAIN, NodeInternals.group(own));
                 return api;
             });
             closer = node::close;
@@ -176,8 +177,8 @@ final class LifecycleProgram {
     /** Shows the checker what has changed since the last call. */
     @SuppressWarnings("ReferenceEquality") // A node makes a new object for each change.
     void observe() {
-        for (Map.Entry<String, RaftNode> group : groups.entrySet()) {
-            RaftNode node = group.getValue();
+        for (Map.Entry<String, RunningGroup> group : groups.entrySet()) {
+            RaftNode node = group.getValue().node();
             GroupCopy copy = host.copy(group.getKey());
             if (copy != null
                     && copy.isLost()

@@ -1,11 +1,10 @@
 /**
- * The command line, which uses only the public {@link io.raftlite.client.RaftClient}.
+ * The command line: it parses, calls {@link io.raftlite.client.RaftClient} or an operation of {@code client.admin}, and prints.
  *
  * <ul>
  *   <li>Start: {@code ClientProgram} tries {@code FastPath}, then picocli with {@code RaftClientCommand}.
  *   <li>Subcommands: they extend {@code Subcommand}, and get client and output from {@code CommandContext}.
- *   <li>Several groups: {@code AllGroups}, {@code Moves}, {@code NodeRemoval}, {@code GroupsRestore}.
- *   <li>Directories of backups: {@code BackupSet} reads them, {@code RestorePlanner} chooses among their files.
+ *   <li>Several groups: {@code AllGroups} runs a command for each.
  *   <li>Input and output: {@code Arguments}, {@code TextInput}, {@code StatusView}, {@code MembersView}, {@code Table}.
  *   <li>Commands run under a lock or a watch: {@code ChildProcess}, {@code OrphanGuard}, {@code GracefulExit}.
  * </ul>

@@ -1,6 +1,5 @@
 package io.raftlite.node.api;
 
-import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -47,7 +46,7 @@ public final class NodeApi implements HttpHandler {
                 .filter(route -> own.isEmpty() || !route.path().startsWith(MACHINE))
                 .filter(route -> own.stream().noneMatch(route::isReplacedBy));
         // An administrator of one group must not drain or recover the others.
-        boolean isPlain = Addresses.groupAt(node.report().url()).isEmpty();
+        boolean isPlain = node.report().isPlain();
         List<Route> drain = isPlain ? DrainRoutes.of(node.report().drain(), node.background()) : List.of();
         List<Route> recovery = isPlain ? node.report().recoveryRoutes(new MembershipView(node)) : List.of();
         return Stream.of(own.stream(), kept, drain.stream(), recovery.stream())

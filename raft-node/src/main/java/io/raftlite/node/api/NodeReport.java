@@ -27,6 +27,9 @@ public interface NodeReport {
     /** Returns whether this is a group that the catalog has made. */
     boolean isRunTimeGroup();
 
+    /** Returns whether this is the only group of its node, at the path {@code /}. */
+    boolean isPlain();
+
     Duration electionTimeout();
 
     /** Returns what members must have in common to compare their digests: the release, and the form of the state. */

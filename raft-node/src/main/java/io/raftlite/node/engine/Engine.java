@@ -18,10 +18,8 @@ import io.raftlite.http.TokenBucket;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
-import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.events.MessageCounts;
 import io.raftlite.node.events.ReplicaInternals;
-import io.raftlite.node.http.Addresses;
 import io.raftlite.node.memory.GroupMemory;
 import io.raftlite.node.metrics.Meters;
 import io.raftlite.node.metrics.SlowCommandMonitor;
@@ -122,7 +120,7 @@ public final class Engine implements ReplicaInternals {
         this.directory = directory;
         this.config = config;
         this.birth = birth;
-        this.isCatalog = Addresses.groupAt(config.advertise()).equals(Catalog.NAME);
+        this.isCatalog = config.group().isCatalog();
         this.budgets = budgets;
         this.cache = budgets.caches().new Share();
         this.cacheBytes = cacheBytes(false);
@@ -137,7 +135,7 @@ public final class Engine implements ReplicaInternals {
         long incarnation =
                 directory.map(DataDirectory::incarnation).orElseGet(() -> RANDOM.nextLong(1, Member.NO_DISK));
         Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), incarnation);
-        this.transport = host.transport(config.advertise(), identity);
+        this.transport = host.transport(config.group().name(), identity);
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
         config.restoredCluster().ifPresent(transport::startedFromBackup);
@@ -151,7 +149,7 @@ public final class Engine implements ReplicaInternals {
                 directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
         // This needs the entries of the log, which forgets them when the replica starts it.
         this.holdsElections = directory
-                .filter(data -> host.holdsElections(config.advertise(), data))
+                .filter(data -> host.holdsElections(config.group().name(), data))
                 .isPresent();
         MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> {
@@ -210,7 +208,7 @@ public final class Engine implements ReplicaInternals {
         founding.start(replica);
         transport.onCalledWiped(founding::calledWiped);
         // The name of a run-time group comes back after a delete, and the catalog knows whether it was founded.
-        if (!config.isRunTimeGroup()) {
+        if (!config.group().isRunTime()) {
             transport.clusterName(birth.clusterName());
         }
         if (!host.isPlain()) {

@@ -28,7 +28,7 @@ public interface EngineHost {
     GroupScheduler loop(URI group);
 
     /** Creates the transport of a group. */
-    HttpTransport transport(URI group, Identity identity);
+    HttpTransport transport(String group, Identity identity);
 
     /** Returns the memory for the groups, their sessions and their stores. */
     StateMemory memory();
@@ -48,5 +48,5 @@ public interface EngineHost {
     void elected();
 
     /** Returns whether a recovery requires that a group starts without elections. */
-    boolean holdsElections(URI group, DataDirectory data);
+    boolean holdsElections(String group, DataDirectory data);
 }

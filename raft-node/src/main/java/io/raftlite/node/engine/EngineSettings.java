@@ -1,6 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.NodeId;
+import io.raftlite.node.config.GroupSpec;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.SortedMap;
  * The settings of one group that its {@link Engine} needs. {@code NodeConfig.Builder} describes most of them.
  *
  * @param quiesces whether the group may quiesce, which needs links that report when a peer's process ends
- * @param isRunTimeGroup whether the catalog has made the group
  * @param restoredCluster if the node was told to start from a backup, the id that its cluster would have without one
  */
 public record EngineSettings(
@@ -26,5 +26,5 @@ public record EngineSettings(
         boolean leaseReads,
         boolean hidesCommands,
         boolean quiesces,
-        boolean isRunTimeGroup,
+        GroupSpec group,
         Optional<String> restoredCluster) {}

@@ -163,7 +163,8 @@ public final class FoundingGuard {
     }
 
     private void halt(NodeId member, URI address) {
-        String reason = secondLogReason(member, Addresses.port(address.toString()), Addresses.groupAt(address));
+        String reason = secondLogReason(
+                member, Addresses.port(address.toString()), config.group().name());
         directory.ifPresent(data -> data.condemn(reason));
         throw new SecondLogException(reason);
     }

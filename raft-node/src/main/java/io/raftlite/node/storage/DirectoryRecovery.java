@@ -78,6 +78,14 @@ public final class DirectoryRecovery {
         }
     }
 
+    /** Returns the latest configuration of a log, committed or not. */
+    public static Configuration latest(RecoveredState state) {
+        List<RecoveredState.ConfigurationAt> behind = state.configurations();
+        return behind.isEmpty()
+                ? state.base().configuration()
+                : behind.get(behind.size() - 1).configuration();
+    }
+
     /** Returns the last entry of a log. */
     public static EntryId last(RecoveredState state) {
         return state.tail().isEmpty()

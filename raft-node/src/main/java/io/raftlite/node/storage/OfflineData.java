@@ -235,14 +235,7 @@ public final class OfflineData implements AutoCloseable {
 
     /** Returns the latest configuration, committed or not. */
     public Optional<Configuration> configuration() {
-        return state().map(OfflineData::latest);
-    }
-
-    static Configuration latest(RecoveredState state) {
-        List<RecoveredState.ConfigurationAt> behind = state.configurations();
-        return behind.isEmpty()
-                ? state.base().configuration()
-                : behind.get(behind.size() - 1).configuration();
+        return state().map(DirectoryRecovery::latest);
     }
 
     /** Returns what the next start of the node would remove. */
@@ -289,7 +282,12 @@ public final class OfflineData implements AutoCloseable {
      * @throws IllegalArgumentException if one of them is not a member, or this node is not among them
      */
     public RecoveryPlan plan(List<NodeId> members, String time) throws StorageException {
-        return RecoveryPlan.of(identity, intactLog().state(), latest(intactLog().state()), members, time);
+        return RecoveryPlan.of(
+                identity,
+                intactLog().state(),
+                DirectoryRecovery.latest(intactLog().state()),
+                members,
+                time);
     }
 
     /** Executes a plan atomically: after a crash the directory is unchanged or recovered. */

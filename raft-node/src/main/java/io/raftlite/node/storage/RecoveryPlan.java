@@ -67,7 +67,7 @@ public final class RecoveryPlan {
     /** Returns the changes for a new cluster that the planner has chosen. */
     static RecoveryPlan forcing(
             IdentityFile identity, RecoveredState state, String cluster, Configuration forced, String time) {
-        return of(identity, state, OfflineData.latest(state), cluster, forced, time);
+        return of(identity, state, DirectoryRecovery.latest(state), cluster, forced, time);
     }
 
     private static RecoveryPlan of(

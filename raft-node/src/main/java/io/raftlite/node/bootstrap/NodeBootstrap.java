@@ -1,0 +1,473 @@
+package io.raftlite.node.bootstrap;
+
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.HardState;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.RecoveredState;
+import io.raftlite.SnapshotMeta;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.backup.InitialBackup;
+import io.raftlite.node.config.GroupConfigs;
+import io.raftlite.node.config.GroupSpec;
+import io.raftlite.node.config.StartFailures;
+import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.host.NodeSecurity;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.recovery.StagedPlan;
+import io.raftlite.node.state.NodeDatabase;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DirectoryRecovery;
+import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.storage.OfflineData;
+import io.raftlite.node.storage.StorageException;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.StateMachine;
+import io.undertow.util.StatusCodes;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The identity and first members of a node: from its configuration, its data, or the cluster that it joins.
+ *
+ * <p>After the first start, the data decides who the node and the members are. {@code --peers} may then name the
+ * current members, and need not be the same as at the first start.
+ */
+public final class NodeBootstrap {
+    private static final Logger logger = LoggerFactory.getLogger(NodeBootstrap.class);
+
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The identity of a group that the catalog has made. The settings of the node do not say who its members are. */
+    public record CatalogIdentity(Birth birth, long firstIndex, Optional<InitialBackup> backup) {}
+
+    private NodeBootstrap() {}
+
+    /**
+     * Returns the identity of an existing or a new node; a node that joins asks the cluster once.
+     *
+     * @param nodeData the data directory of the whole node, also if {@code config} is that of one of its groups
+     */
+    public static Birth of(NodeConfig config, Path nodeData, PeerApiClient peers) throws NodeException {
+        Optional<Birth> known = known(config);
+        if (config.join().isPresent()) {
+            return known.isPresent() ? joined(config, nodeData, peers, known.get()) : learn(config, peers);
+        }
+        return known.isPresent() ? own(config, known.get()) : configured(config);
+    }
+
+    /** Asks the node in {@code --join} about its cluster, to create the data of a new member. */
+    private static Birth learn(NodeConfig config, PeerApiClient peers) throws NodeException {
+        URI contact = config.join().orElseThrow();
+        try {
+            // The contact may create or delete a run-time group between the requests.
+            requireFixed(config, contact, peers);
+            Birth birth = learn(config, contact, peers, JOIN_TIMEOUT);
+            requireFixed(config, contact, peers);
+            return birth;
+        } catch (IOException failure) {
+            throw new NodeException(
+                    "--join: " + contact + " does not say which cluster it belongs to (" + failure.getMessage()
+                            + "); name the address of a running node",
+                    failure);
+        }
+    }
+
+    /** Keeps a fixed group from joining a run-time group with its name, whose id would stay in its directory for good. */
+    private static void requireFixed(NodeConfig config, URI contact, PeerApiClient peers)
+            throws IOException, NodeException {
+        if (config.group().type() != GroupSpec.Type.FIXED) {
+            return;
+        }
+        String group = config.group().name();
+        CatalogResponse catalog;
+        try {
+            catalog = peers.catalog(contact.toString(), JOIN_TIMEOUT);
+        } catch (PeerApiClient.RefusedException refused) {
+            if (refused.status() >= 500) {
+                // The contact may have a catalog that has no leader now.
+                throw refused;
+            }
+            return;
+        }
+        // A recovery changes the cluster id, so the name counts. A copy that was deleted or moved away may still run at
+        // the contact, also one that the catalog has forgotten.
+        if (!catalog.entry(group).isEmpty() || catalog.unlisted().contains(group)) {
+            throw new NodeException("--join: the group " + group + " at " + contact + " was created at run time, so no"
+                    + " program can start it by itself; delete that one, or rename this one");
+        }
+    }
+
+    /** Like {@link #learn}, for a node that has data; empty if there is no response soon. */
+    private static Optional<Birth> ask(NodeConfig config, PeerApiClient peers) {
+        try {
+            return Optional.of(learn(config, config.join().orElseThrow(), peers, SHORT_TIMEOUT));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private static Birth learn(NodeConfig config, URI contact, PeerApiClient peers, Duration timeout)
+            throws IOException {
+        try {
+            ClusterResponse cluster =
+                    RecordJson.read(ClusterResponse.class, peers.get(contact + ClusterResponse.PATH, timeout));
+            if (cluster.clusterId().isEmpty()) {
+                throw new IOException("its response has no cluster id");
+            }
+            // In the simple form, the id of every member is its address.
+            boolean simple = true;
+            // A node of release 1.1 that joined a group took an id with its path. Clients of 1.1 expect that if all
+            // have one.
+            boolean hasPaths = true;
+            for (MemberInfo other : cluster.members()) {
+                String id = other.id();
+                simple &= Addresses.isAddress(id);
+                hasPaths &= id.contains("/groups/");
+            }
+            String member = Addresses.id(config.advertise());
+            String address = hasPaths ? member : Addresses.port(member);
+            boolean isNamed = !Addresses.isAddress(config.self().value());
+            NodeId self = isNamed ? config.self() : NodeId.of(simple ? address : nodeName(config));
+            return new Birth(cluster.name(), cluster.clusterId(), self, Configuration.EMPTY);
+        } catch (PeerApiClient.RefusedException refused) {
+            throw new IOException(
+                    refused.status() == StatusCodes.UNAUTHORIZED
+                            ? "it does not take this node for a member; start it with the same --tokens as the"
+                                    + " others, and with a certificate that has one of the names in their --tls-members"
+                            : refused.detail(),
+                    refused);
+        }
+    }
+
+    private static Optional<Birth> known(NodeConfig config) throws NodeException {
+        try {
+            return config.inMemory() ? Optional.empty() : DataDirectory.birth(config.data());
+        } catch (StorageException refused) {
+            throw StartFailures.of(refused);
+        }
+    }
+
+    private static boolean isRecovered(NodeConfig config) throws NodeException {
+        try {
+            return DataDirectory.isRecovered(config.data());
+        } catch (StorageException refused) {
+            throw StartFailures.of(refused);
+        }
+    }
+
+    private static Birth configured(NodeConfig config) {
+        return new Birth(config.clusterName(), config.clusterId(), config.self(), GroupConfigs.initialMembers(config));
+    }
+
+    /** Returns the identity in the data, unless {@code --join} names a node of another cluster. */
+    private static Birth joined(NodeConfig config, Path nodeData, PeerApiClient peers, Birth known)
+            throws NodeException {
+        // The survivors of a recovery change their cluster one by one, and a lost contact may come back in the old one.
+        if (StagedPlan.existsIn(nodeData) || isRecovered(config)) {
+            return known;
+        }
+        Optional<Birth> there = ask(config, peers);
+        if (there.isPresent() && !there.get().cluster().equals(known.cluster())) {
+            throw new NodeException("--join: " + config.join().get() + " belongs to cluster '"
+                    + there.get().clusterName() + "', but " + config.data() + " holds the data of node "
+                    + known.self() + " of cluster '" + known.clusterName()
+                    + "'; to continue there, omit --join; to become a new member of the other cluster, remove this node"
+                    + " from its old one first, then give --data an empty directory, and keep this one");
+        }
+        if (there.isEmpty()) {
+            logger.info(
+                    "{} [MEMBER] continues in cluster '{}' of its data; {} does not respond",
+                    config.name(),
+                    known.clusterName(),
+                    config.join().get());
+        }
+        return known;
+    }
+
+    /**
+     * Returns the identity in the data if it matches the flags; else that of the flags, which is then refused with the
+     * flag to fix.
+     */
+    private static Birth own(NodeConfig config, Birth known) throws NodeException {
+        if (!known.clusterName().equals(config.clusterName())) {
+            return configured(config);
+        }
+        // Without --peers, it is unknown whether the cluster uses names or addresses as ids.
+        boolean isAlone = config.members().size() == 1;
+        if (known.self().equals(config.self()) || (isAlone && known.self().equals(NodeId.of(nodeName(config))))) {
+            return known;
+        }
+        if (isAddress(known.self()) && isAddress(config.self())) {
+            throw new NodeException("the cluster knows this node as " + known.self() + ", not " + config.self()
+                    + ": without ids in --peers, the address is the id; start it with --advertise "
+                    + known.self() + ", and change its address with 'raft-client members replace'");
+        }
+        return configured(config);
+    }
+
+    /** Returns the name of the node, without that of the group. */
+    private static String nodeName(NodeConfig config) {
+        String group = config.group().name();
+        return group.isEmpty() ? config.name() : config.name().replaceFirst("/" + group + "$", "");
+    }
+
+    private static boolean isAddress(NodeId id) {
+        return Addresses.isAddress(id.value());
+    }
+
+    /** Returns the node that a new member asks to add it. A founder that has found its cluster recovered asks its peers. */
+    public static Optional<URI> contact(NodeConfig config, Birth birth) {
+        return config.join().or(() -> config.members().entrySet().stream()
+                .filter(member ->
+                        birth.initial().members().isEmpty() && !member.getKey().equals(config.self()))
+                .map(Map.Entry::getValue)
+                .findFirst());
+    }
+
+    /** Returns the database of a machine that has one; it is not open yet. */
+    public static Optional<NodeDatabase> database(NodeHost host, NodeConfig config, StateMachine machine)
+            throws NodeException {
+        if (!(machine instanceof DurableStateMachine durable)) {
+            return Optional.empty();
+        }
+        if (config.inMemory()) {
+            throw new NodeException(
+                    "a DurableStateMachine needs a log on disk; configure --data instead of inMemory()");
+        }
+        return Optional.of(new NodeDatabase(config.name(), durable, config.data(), host.workers(), host.background()));
+    }
+
+    /**
+     * Opens the data of a node with this identity, or creates it.
+     *
+     * @param machine a new state machine, for the state of a new cluster
+     */
+    public static DataDirectory open(
+            NodeHost host,
+            NodeConfig config,
+            Birth expected,
+            StateMachine machine,
+            Optional<NodeDatabase> database,
+            Optional<CatalogIdentity> given)
+            throws NodeException {
+        try {
+            Birth birth = given.isPresent()
+                    ? BackupBootstrap.prepareGroup(host, config, given.get(), machine, database)
+                    : BackupBootstrap.prepare(host, config, expected, machine, database);
+            DataDirectory directory = host.open(config, birth);
+            Optional<Birth> recovered = host.recovery().applier().apply(config, directory);
+            if (recovered.isPresent()) {
+                birth = recovered.get();
+                directory = host.open(config, birth);
+            }
+            long firstIndex = given.map(CatalogIdentity::firstIndex)
+                    .orElse(config.settings().firstIndex());
+            if (beginsLater(birth, firstIndex, directory.log().recovered())) {
+                begin(firstIndex, birth, machine, directory);
+                directory = host.open(config, birth);
+            }
+            directory = usable(config, host.security().peers(), birth, directory, database);
+            if (database.isPresent() && isDatabaseAhead(directory, database.get())) {
+                DirectoryRecovery.skipTo(
+                        directory,
+                        database.get().state().commitIndex(),
+                        database.get().directory().receivedTimeMillis());
+                directory = host.open(config, birth);
+            }
+            return directory;
+        } catch (IOException refused) {
+            throw StartFailures.of(refused);
+        }
+    }
+
+    /** Returns whether the only survivor of a recovery has a database with commands that no leader will ever send to its log. */
+    private static boolean isDatabaseAhead(DataDirectory directory, NodeDatabase database) {
+        RecoveredState log = directory.log().recovered();
+        // A database also runs ahead when the log jumps, and then the log follows by itself.
+        return DirectoryRecovery.isPending(directory)
+                && !log.isJumping()
+                && DirectoryRecovery.latest(log).members().size() == 1
+                && database.state().commitIndex() > log.lastIndex();
+    }
+
+    /** Writes a snapshot of the initial state, as if entries before the first index had led to it. */
+    private static void begin(long firstIndex, Birth birth, StateMachine machine, DataDirectory fresh)
+            throws IOException {
+        try (fresh) {
+            long before = firstIndex - 1;
+            SnapshotMeta first = new SnapshotMeta(new EntryId(before, before), 0, 0, birth.initial());
+            fresh.log().begin(first, Replica.initial(machine));
+        }
+    }
+
+    /** Returns whether this is the first start in a new cluster whose log does not begin at index 1. */
+    private static boolean beginsLater(Birth birth, long firstIndex, RecoveredState state) {
+        return !birth.initial().members().isEmpty()
+                && firstIndex > 1
+                && state.lastIndex() == 0
+                && state.hardState().equals(HardState.INITIAL);
+    }
+
+    private static DataDirectory usable(
+            NodeConfig config,
+            PeerApiClient peers,
+            Birth birth,
+            DataDirectory directory,
+            Optional<NodeDatabase> database)
+            throws NodeException, IOException {
+        try {
+            if (!config.group().isRunTime()) {
+                requireKnown(config, peers, birth, directory.log().recovered());
+            }
+            if (database.isPresent()) {
+                database.get().open(directory);
+            }
+            return directory;
+        } catch (NodeException | IOException | Error refused) {
+            directory.close();
+            throw refused;
+        }
+    }
+
+    /** Refuses {@code --peers} that are neither the current members nor those of the first start. */
+    static void requireKnown(NodeConfig config, PeerApiClient peers, Birth birth, RecoveredState state)
+            throws NodeException {
+        Configuration latest = DirectoryRecovery.latest(state);
+        requireAlone(config, peers, birth, latest);
+        List<NodeId> configuredIds = configuredIds(config, birth);
+        if (config.join().isPresent() || configuredIds.equals(ids(birth.initial()))) {
+            return;
+        }
+        if (contact(config, birth).isPresent() && (state.lastIndex() == 0 || latest.recoveries() > 0)) {
+            return;
+        }
+        if (state.lastIndex() == 0) {
+            throw new NodeException("cannot use the data directory " + config.data() + ": it was made for a cluster of "
+                    + ids(birth.initial()) + ", not of " + configuredIds
+                    + ", and has never had a leader; start it with the"
+                    + " flags of its first start; if these were wrong, and"
+                    + " the cluster has never had a leader, start every"
+                    + " node with the right ones and a new --data");
+        }
+        if (configuredIds.equals(ids(latest)) || !latest.contains(birth.self())) {
+            return;
+        }
+        // At least two other members must agree before the members can change without this node.
+        boolean mayBeBehind = latest.voters().size() > 2 && configuredIds.size() > 1;
+        if (!mayBeBehind) {
+            throw new NodeException("the cluster of this node has the members " + ids(latest) + ", not " + configuredIds
+                    + "; start it with " + peers(birth.self(), latest)
+                    + ", and a new member with --join " + config.advertise());
+        }
+        logger.warn(
+                "{} [MEMBER] the data of this node has the members {}, --peers has {}; the cluster decides",
+                config.name(),
+                ids(latest),
+                configuredIds);
+    }
+
+    /** Without {@code --peers}, it is unknown whether the cluster knows the node by its id or its address. */
+    private static List<NodeId> configuredIds(NodeConfig config, Birth birth) {
+        return config.members().size() == 1
+                ? List.of(birth.self())
+                : List.copyOf(config.members().keySet());
+    }
+
+    private static String peers(NodeId self, Configuration members) {
+        String others = members.members().stream()
+                .filter(member -> !member.id().equals(self))
+                .map(member -> isAddress(member.id()) ? member.address() : member.id() + "=" + member.address())
+                .collect(Collectors.joining(","));
+        return others.isEmpty() ? "no --peers" : "--peers " + others;
+    }
+
+    /** Refuses to run on a copy of a member's data while the member runs elsewhere. */
+    private static void requireAlone(NodeConfig config, PeerApiClient peers, Birth birth, Configuration latest)
+            throws NodeException {
+        Optional<URI> known = latest.member(birth.self())
+                .map(member -> URI.create(member.address()))
+                .filter(address -> !Addresses.isSamePort(address, config.advertise()));
+        if (known.flatMap(address -> peers.tryStatus(address.toString()))
+                .filter(other -> other.isOf(birth.cluster(), birth.self()))
+                .isPresent()) {
+            throw new NodeException("member " + birth.self() + " already runs at " + known.get() + ", and "
+                    + config.data()
+                    + " is a copy of its data; to move the member, stop it there first, then copy"
+                    + " its data; a new member needs an --id of its own, --join, and an empty --data");
+        }
+    }
+
+    private static List<NodeId> ids(Configuration configuration) {
+        return configuration.members().stream().map(Member::id).toList();
+    }
+
+    /**
+     * Checks whether {@code RaftNode.start} would succeed, as far as possible without leaving a trace; returns the id
+     * of the cluster.
+     */
+    public static String check(NodeConfig config) throws NodeException {
+        return check(config, config.data());
+    }
+
+    private static String check(NodeConfig config, Path nodeData) throws NodeException {
+        NodeHost.requireLibraries();
+        NodeHost.requireFreePort(config);
+        PeerApiClient peers;
+        try (NodeSecurity files = NodeSecurity.of(config)) {
+            peers = files.peers();
+        }
+        Birth birth = of(config, nodeData, peers);
+        if (config.inMemory()) {
+            return birth.cluster();
+        }
+        try {
+            String cluster = DataDirectory.check(config.data(), birth)
+                    .map(Birth::cluster)
+                    .orElse(birth.cluster());
+            if (known(config).isPresent()) {
+                try (OfflineData data = OfflineData.open(config.data())) {
+                    requireKnown(config, peers, birth, data.state().orElseThrow());
+                }
+            }
+            return BackupBootstrap.check(config).orElse(cluster);
+        } catch (IOException refused) {
+            throw StartFailures.of(refused);
+        }
+    }
+
+    /** Checks whether a node with groups could start. */
+    public static void checkGroups(NodeConfig config, boolean hasCatalog) throws NodeException {
+        NodeHost.requireLibraries();
+        NodeHost.requireFreePort(config);
+        NodeSecurity.of(config).close();
+        try {
+            if (!config.inMemory()) {
+                GroupsDirectory.check(config.data());
+            }
+        } catch (StorageException refused) {
+            throw StartFailures.of(refused);
+        }
+        if (hasCatalog) {
+            var unused = check(GroupConfigs.catalog(config), config.data());
+        }
+    }
+}

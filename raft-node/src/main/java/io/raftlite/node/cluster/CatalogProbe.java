@@ -1,0 +1,124 @@
+package io.raftlite.node.cluster;
+
+import io.raftlite.Status;
+import io.raftlite.node.RaftGroups;
+import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.members.PeerReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the other nodes which groups exist, for a node whose own copy of the catalog cannot say that: it has just started, or it was
+ * removed and gets no more entries. Such a node may have a majority of a group that was deleted, and whose name is in use again.
+ */
+final class CatalogProbe {
+    /**
+     * The groups in a copy of the catalog that has seen the creation of all groups at this node.
+     *
+     * @param ids the id of each group, by its name
+     * @param isRemoved whether this node is no member any more, so that no leftover tells it of a delete
+     */
+    record Listing(Map<String, String> ids, boolean isRemoved) {
+        boolean has(String group, String id) {
+            return id.equals(ids.get(group));
+        }
+
+        boolean hasOther(String group, String id) {
+            return ids.containsKey(group) && !has(group, id);
+        }
+    }
+
+    private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(2);
+
+    private final PeerApiClient peers;
+    private final Executor background;
+
+    CatalogProbe(PeerApiClient peers, Executor background) {
+        this.peers = peers;
+        this.background = background;
+    }
+
+    /**
+     * Asks all other members at once, and then their leader; blocks for a few seconds at most. Empty if none responds that knows enough.
+     *
+     * @param own the status of the catalog's group at this node
+     * @param cluster that group's cluster id
+     */
+    Optional<Listing> ask(Status own, String cluster) {
+        List<String> known = PeerApiClient.others(own);
+        List<PeerReport> reports = ask(known);
+        // The leader may have joined after this node was removed.
+        List<String> leaders = reports.stream()
+                .flatMap(report -> report.leaderAddress().stream())
+                .filter(leader -> !known.contains(leader))
+                .distinct()
+                .toList();
+        return Stream.concat(reports.stream(), ask(leaders).stream())
+                .filter(report -> report.status().clusterId().equals(cluster) && isSameLog(report, own))
+                .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
+                .max(Comparator.comparingLong(CatalogProbe::applied).thenComparing(report -> showsRemoval(report, own)))
+                .flatMap(report -> list(report, showsRemoval(report, own)));
+    }
+
+    private List<PeerReport> ask(List<String> members) {
+        List<CompletableFuture<Optional<PeerReport>>> reports = members.stream()
+                .map(member -> CompletableFuture.supplyAsync(() -> peers.tryStatus(member), background))
+                .toList();
+        return reports.stream().flatMap(report -> report.join().stream()).toList();
+    }
+
+    /**
+     * Nobody founds a recovered cluster again, and its members may derive different log ids. But a member that joins it has no
+     * configuration at first, and then those from before the recovery.
+     */
+    private static boolean isSameLog(PeerReport report, Status own) {
+        long recoveries = own.configuration().recoveries();
+        return recoveries > 0
+                ? report.status().recoveries() == recoveries
+                : report.status().logId() == own.configuration().logId();
+    }
+
+    private static long applied(PeerReport report) {
+        return report.status().appliedIndex();
+    }
+
+    /**
+     * Returns whether a member has applied a configuration without this node, which is no older than the one here. If that lacks
+     * this node too, it may be from before the node was added, so only the leader is believed.
+     */
+    private static boolean showsRemoval(PeerReport report, Status own) {
+        long index = report.status().configurationIndex();
+        return index >= own.configurationIndex()
+                && index <= applied(report)
+                && report.lacksMember(own.self())
+                && (own.configuration().contains(own.self())
+                        || report.status().role().equals("leader"));
+    }
+
+    private Optional<Listing> list(PeerReport member, boolean isRemoved) {
+        try {
+            Map<String, String> ids = new HashMap<>();
+            peers.catalog(member.member(), LIST_TIMEOUT).groups().forEach(group -> ids.put(group.name(), group.id()));
+            // A member that has restarted since its status may list the groups of an earlier index.
+            boolean isSameStart = peers.status(member.member())
+                    .status()
+                    .startId()
+                    .equals(member.status().startId());
+            return isSameStart ? Optional.of(new Listing(ids, isRemoved)) : Optional.empty();
+        } catch (IOException | RuntimeException failure) {
+            logger.debug("[GROUP] {} does not list the groups", member.member(), failure);
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package io.raftlite.node.cluster;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.raftlite.http.Links;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.api.ApiDocument;
+import io.raftlite.node.api.DrainRoutes;
+import io.raftlite.node.api.StatusHandlers;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.CatalogRoutes;
+import io.raftlite.node.catalog.GroupAdmin;
+import io.raftlite.node.group.NodeHandler;
+import io.raftlite.node.group.RunningGroup;
+import io.raftlite.node.host.ClientFilters;
+import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.host.NodeSecurity;
+import io.raftlite.node.http.AccessDeniedLog;
+import io.raftlite.node.http.Addresses;
+import io.raftlite.node.http.ApiDispatcher;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.BatchConnection;
+import io.raftlite.node.http.Dashboard;
+import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.http.Parameter;
+import io.raftlite.node.http.Permission;
+import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.RequestForwarder;
+import io.raftlite.node.http.RequestPath;
+import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.http.ResponseWriter;
+import io.raftlite.node.http.Route;
+import io.raftlite.node.metrics.NodeMetrics;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.protocol.OverviewResponse;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Headers;
+import io.undertow.util.SameThreadExecutor;
+import io.undertow.util.StatusCodes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The routes of a port with several groups that concern all of them: which there are, their health, and their metrics. */
+public final class MultiGroupRoutes implements ResponseContext {
+    public static final String NO_KINDS =
+            "this node has only the groups that its program starts; to create groups at run time, start"
+                    + " it with raft-node --groups, or give RaftGroups.builder a kind";
+
+    private static final String LEFTOVERS = "/api/v1/leftovers/";
+    private static final String TRASH = "/api/v1/trash/";
+    private static final String SEVERAL = "there are several groups on this port";
+    private static final Pattern GROUP = Pattern.compile("/groups/([^/]+)(/.*)?");
+    private static final Pattern OF_MEMBERS = Pattern.compile("(?:/groups/[^/]*)?/raft/.*");
+
+    private final NodeConfig config;
+    private final Supplier<Map<String, RunningGroup>> groups;
+    private final Optional<GroupAdmin> admin;
+    private final Optional<GroupRestorer> restorer;
+    private final GroupLocator locator;
+    private final ClusterSurvey survey;
+    private final GroupReadiness inventory;
+    private final NodeHost host;
+    private final AccessDeniedLog refusals;
+    /** Collects one scrape at a time, because no budget counts its memory until it is complete. */
+    private final SerialExecutor scrapes;
+
+    /** @param groups returns those that were started here, by name */
+    public MultiGroupRoutes(
+            NodeHost host,
+            Supplier<Map<String, RunningGroup>> groups,
+            Optional<GroupAdmin> admin,
+            Optional<GroupRestorer> restorer,
+            GroupLocator locator,
+            ClusterSurvey survey,
+            GroupReadiness inventory) {
+        this.host = host;
+        this.scrapes = new SerialExecutor(host.background());
+        this.locator = locator;
+        this.survey = survey;
+        this.inventory = inventory;
+        this.admin = admin;
+        this.restorer = restorer;
+        this.config = host.config();
+        this.groups = groups;
+        this.refusals = new AccessDeniedLog(config.name());
+    }
+
+    /** Returns the handler for requests that concern no group, or all of them. */
+    public HttpHandler handler(
+            NodeSecurity security,
+            Links links,
+            MemoryBudgets memory,
+            Function<String, Optional<NodeHandler>> handlers,
+            UnaryOperator<HttpHandler> web) {
+        List<Route> routes = new ArrayList<>(List.of(
+                new Route(Permission.READ, "GET", "/", this::index),
+                new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL, Parameter.DETAILS),
+                new Route(Permission.READ, "GET", OverviewResponse.PATH, request -> survey.overview()
+                        .thenApply(ApiResponse::json)),
+                new Route(Permission.READ, "GET", "/metrics", this::metrics),
+                new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
+                new Route(
+                        Permission.NOTHING,
+                        "GET",
+                        "/readyz",
+                        this::readiness,
+                        Parameter.ALL,
+                        Parameter.SKIP_LEADERLESS),
+                new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
+                new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
+        routes.addAll(DrainRoutes.of(host.drain(), host.background()));
+        restorer.ifPresent(own -> routes.add(own.route(this)));
+        routes.addAll(host.recovery().coordinator().routes(this));
+        admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, survey::chooseNodes, this).routes()));
+        routes.add(
+                new Route(Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes))));
+        Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
+        HttpHandler api = new ApiDispatcher(routes, this, memory, config.spoolDirectory());
+        HttpHandler pages = exchange -> {
+            boolean isOfCatalog = exchange.getRelativePath().startsWith(CatalogRoutes.GROUPS)
+                    || exchange.getRelativePath().startsWith(GroupRestorer.PATH);
+            if (isOfCatalog && admin.isEmpty()) {
+                ResponseWriter.send(exchange, Problem.NO_SUCH_PATH.response(NO_KINDS, this));
+            } else if (isOfCatalog
+                    || paths.contains(exchange.getRelativePath())
+                    || exchange.getRelativePath().startsWith(LEFTOVERS)
+                    || exchange.getRelativePath().startsWith(TRASH)) {
+                api.handleRequest(exchange);
+            } else {
+                noRoute(exchange);
+            }
+        };
+        ClientFilters filters = new ClientFilters(config, security, () -> routes, this);
+        BatchConnection.Routes batches = (opening, target) -> {
+            Matcher named = GROUP.matcher(target);
+            return named.matches() && named.group(2) != null
+                    ? handlers.apply(named.group(1)).flatMap(group -> group.batchRoute(opening, named.group(2)))
+                    : Optional.empty();
+        };
+        HttpHandler forwarding = security.forwarder().before(pages, locator::allNodes, memory, this);
+        // The application may mount these routes at another path too, so they authenticate by themselves.
+        HttpHandler all = requireNonNull(
+                web.apply(filters.withRights(new Dashboard(forwarding))), "the handler that web returns");
+        HttpHandler clients = filters.certified(filters.admission(BatchConnection.before(all, batches, memory)));
+        HttpHandler members = filters.guard().beforeMembers(this, this::noRoute);
+        HttpHandler nodes = filters.guard().beforeMembers(this, links.handler());
+        return exchange -> {
+            if (Links.PATHS.contains(exchange.getRelativePath())) {
+                nodes.handleRequest(exchange);
+                return;
+            }
+            Dashboard.listsGroups(exchange);
+            boolean isOfMember = OF_MEMBERS.matcher(exchange.getRelativePath()).matches();
+            (isOfMember ? members : clients).handleRequest(exchange);
+        };
+    }
+
+    private void noRoute(HttpServerExchange exchange) {
+        Matcher named = GROUP.matcher(RequestPath.of(exchange));
+        if (isJoining(exchange)) {
+            // Release 1.0 shows the response only if it is not a JSON object.
+            byte[] text = ('"' + SEVERAL + ", so a node without groups cannot join\"").getBytes(StandardCharsets.UTF_8);
+            ResponseWriter.send(
+                    exchange,
+                    new ApiResponse(StatusCodes.BAD_REQUEST, ApiResponse.JSON, Map.of(), ByteBuffer.wrap(text)));
+        } else if (!named.matches()) {
+            ResponseWriter.send(
+                    exchange, Problem.GROUP_REQUIRED.response(SEVERAL + ": name one, as in --group orders", this));
+        } else if (named.group(2) == null && groups.get().containsKey(named.group(1))) {
+            // The page of a group refers to files beside it, so its address needs the slash. A longer path gets here if
+            // the group has started a moment ago; with another slash it would name another key.
+            String query = exchange.getQueryString();
+            exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT);
+            exchange.getResponseHeaders().put(Headers.LOCATION, named.group() + (query.isEmpty() ? "/" : "/?" + query));
+            exchange.endExchange();
+        } else if (OF_MEMBERS.matcher(exchange.getRelativePath()).matches() || !Addresses.isGroup(named.group(1))) {
+            // A request of a member has shown no token, so it does not get the addresses of the nodes.
+            ResponseWriter.send(exchange, Problem.NO_GROUP.response(GroupLocator.notStarted(named.group(1)), this));
+        } else {
+            exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
+                var unused = locator.missing(named.group(1), this)
+                        .thenAcceptAsync(
+                                refusal ->
+                                        RequestForwarder.toGroup(exchange, locator.otherHosts(named.group(1)), refusal),
+                                exchange.getIoThread());
+            });
+        }
+    }
+
+    /** Returns whether this is the first request of a node with {@code --join}. */
+    private static boolean isJoining(HttpServerExchange exchange) {
+        return exchange.getRelativePath().equals("/api/v1/cluster")
+                && String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT))
+                        .startsWith("okhttp/");
+    }
+
+    private CompletableFuture<ApiResponse> index(ApiRequest request) {
+        StringBuilder text = new StringBuilder("Raft Lite, with several groups on this port:\n\n");
+        groups.get().forEach((name, group) -> text.append(group.config().advertise())
+                .append("/\n"));
+        return completedFuture(ApiResponse.text(text.toString()));
+    }
+
+    /** Reads the disks, which the thread of a connection must not do. */
+    private CompletableFuture<ApiResponse> metrics(ApiRequest request) {
+        List<RunningGroup> all = List.copyOf(groups.get().values());
+        return all.isEmpty()
+                ? completedFuture(Problem.NO_GROUP.response("this node has started no group", this))
+                : CompletableFuture.supplyAsync(
+                        () -> NodeMetrics.responseOfGroups(collectors(all), request.accept()), scrapes);
+    }
+
+    private List<MultiCollector> collectors(List<RunningGroup> all) {
+        List<MultiCollector> collectors =
+                new ArrayList<>(all.stream().map(RunningGroup::metrics).toList());
+        RunningGroup catalog = groups.get().get(Catalog.NAME);
+        // A follower may be cut off, and list a deleted group forever.
+        if (admin.isPresent() && catalog != null && catalog.status().isLeader()) {
+            collectors.add(NodeMetrics.ofCatalog(catalog, admin.get().names()));
+        }
+        return collectors;
+    }
+
+    /** Fails if a group has halted and none runs any more: then a restart of the process interrupts nothing. */
+    private ApiResponse liveness() {
+        Collection<RunningGroup> all = groups.get().values();
+        boolean hasHalted = all.stream().allMatch(group -> group.stopped().isDone())
+                && all.stream().anyMatch(group -> group.stopped().isCompletedExceptionally());
+        return StatusHandlers.health(!hasHalted, "the node is running", "every group has halted");
+    }
+
+    /** Returns why clients should use other nodes; empty if one group is ready for them. Each group also has its own check. */
+    private String unreadyReason() {
+        Map<String, RunningGroup> all = groups.get();
+        return all.values().stream().anyMatch(group -> group.obstacle().isEmpty())
+                ? ""
+                : all.entrySet().stream()
+                        .findFirst()
+                        .map(group -> group.getKey() + ": " + group.getValue().obstacle())
+                        .orElse("this node has started no group");
+    }
+
+    private CompletableFuture<ApiResponse> list(ApiRequest request) {
+        if (request.has(Parameter.DETAILS)) {
+            return CompletableFuture.supplyAsync(() -> ApiResponse.json(locator.listWithDetails()), host.background());
+        }
+        return (request.has(Parameter.ALL) ? locator.listAndProbe() : completedFuture(locator.list()))
+                .thenApply(ApiResponse::json);
+    }
+
+    private CompletableFuture<ApiResponse> readiness(ApiRequest request) {
+        boolean isUnauthenticated = request.sender().isUnauthenticated();
+        if (request.has(Parameter.ALL)) {
+            boolean skips = request.has(Parameter.SKIP_LEADERLESS);
+            return CompletableFuture.supplyAsync(inventory::unready, host.background())
+                    .thenCompose(reason -> skips ? withoutLeaderless(reason) : completedFuture(reason))
+                    .thenApply(reason -> StatusHandlers.health(
+                            reason.isEmpty(),
+                            skips ? "all groups with a leader have caught up" : "all groups have caught up",
+                            isUnauthenticated ? "a group is not ready" : reason));
+        }
+        String reason = unreadyReason();
+        return completedFuture(StatusHandlers.health(
+                reason.isEmpty(), "the node is running", isUnauthenticated ? "no group is ready" : reason));
+    }
+
+    /** Checks again, without the groups that have no leader. The other nodes are asked only if that can change the result. */
+    private CompletableFuture<String> withoutLeaderless(String reason) {
+        if (reason.isEmpty() || !unreadyReason().isEmpty()) {
+            return completedFuture(reason);
+        }
+        return survey.groupsWithLeader()
+                .thenApplyAsync(
+                        withLeader -> withLeader
+                                .map(names -> inventory.unreadyAmong(names::contains))
+                                .orElse("no majority of the nodes responds; " + reason),
+                        host.background());
+    }
+
+    private CompletableFuture<ApiResponse> deleteLeftover(ApiRequest request) {
+        String name = request.lastOfPath();
+        Addresses.requireGroup(name);
+        return CompletableFuture.supplyAsync(() -> inventory.deleteLeftover(name), host.background())
+                .thenApply(
+                        isDeleted -> new JsonBuilder().put("deleted", isDeleted).response())
+                .exceptionally(failure -> Problem.response(failure, this));
+    }
+
+    private CompletableFuture<ApiResponse> purge(ApiRequest request) {
+        String name = request.lastOfPath();
+        Addresses.requireGroup(name);
+        return CompletableFuture.supplyAsync(() -> purge(name), host.background())
+                .exceptionally(failure -> Problem.response(failure, this));
+    }
+
+    private ApiResponse purge(String name) {
+        try {
+            return new JsonBuilder().put("purged", host.purge(name)).response();
+        } catch (NodeException failure) {
+            throw new IllegalStateException("cannot purge the group " + name + ": " + failure.getMessage(), failure);
+        }
+    }
+
+    @Override
+    public String name() {
+        return config.name();
+    }
+
+    @Override
+    public DiskBudget diskBudget() {
+        return host.diskBudget();
+    }
+
+    @Override
+    public AccessDeniedLog refusals() {
+        return refusals;
+    }
+}

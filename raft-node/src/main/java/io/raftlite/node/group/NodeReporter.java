@@ -1,0 +1,250 @@
+package io.raftlite.node.group;
+
+import io.raftlite.EntryId;
+import io.raftlite.Status;
+import io.raftlite.common.Release;
+import io.raftlite.http.PeerStatus;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.api.DrainRoutes;
+import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.StoreReport;
+import io.raftlite.node.backup.BackupSchedule;
+import io.raftlite.node.backup.NodeStateMachine;
+import io.raftlite.node.backup.RestorableMachine;
+import io.raftlite.node.engine.Engine;
+import io.raftlite.node.engine.GroupLifecycle;
+import io.raftlite.node.engine.SnapshotReport;
+import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.http.FileTransfers;
+import io.raftlite.node.http.ResponseContext;
+import io.raftlite.node.http.Route;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskUsage;
+import io.raftlite.protocol.StatusResponse;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Asks the parts of a running node for what it reports. Each field of the status gets its value here.
+ *
+ * @param foundsAlone whether the settings name no other member, so that the node would found a cluster if its data were lost
+ * @param awaitsSpace whether the node has halted on a full disk, and resumes by itself
+ */
+record NodeReporter(
+        ServedNode node,
+        NodeHost host,
+        NodeConfig config,
+        Birth birth,
+        Engine engine,
+        GroupLifecycle lifecycle,
+        NodeStateMachine machine,
+        Optional<DataDirectory> directory,
+        Optional<BackupSchedule> schedule,
+        boolean foundsAlone,
+        BooleanSupplier awaitsSpace)
+        implements NodeReport {
+    private static volatile String startId = "";
+
+    /** Changes the start id, which shows other nodes that what they know about this process's groups may be outdated. */
+    static void started() {
+        startId = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    }
+
+    @Override
+    public StatusResponse status() {
+        Status raft = node.status();
+        MembershipView members = new MembershipView(node);
+        RestorableMachine restorable = machine.restorable();
+        boolean awaitsRestart = host.recovery().awaitsRestart(config);
+        return new StatusResponse(
+                raft.self().value(),
+                name(),
+                Release.version(),
+                startId,
+                url().toString(),
+                config.settings().zone(),
+                cluster(),
+                raft.logId(),
+                raft.configuration().recoveries(),
+                /* time= */ Optional.of(Instant.now()),
+                electionTimeout().toMillis(),
+                config.settings().leaseReads(),
+                raft.role().toString(),
+                raft.term(),
+                members.leader(),
+                raft.commitIndex(),
+                raft.appliedIndex(),
+                raft.lastIndex(),
+                raft.durableIndex(),
+                raft.firstIndex(),
+                raft.configurationIndex(),
+                snapshot(raft.snapshot()),
+                isDiskFull(),
+                directory.map(DataDirectory::usage).map(this::disk),
+                /* transfers= */ OptionalLong.of(FileTransfers.preparing()),
+                slow(),
+                /* failingTask= */ engine.meters().taskFailures().explanation(System.nanoTime()),
+                /* makesBackups= */ config.settings().backups().isPresent(),
+                /* failingBackup= */ schedule.flatMap(BackupSchedule::failure),
+                store().map(StoreReport::status),
+                restorable.heapLimitBytes(),
+                restorable.hasDatabase(),
+                OptionalLong.of(restorable.commandLevel()),
+                restorable.progress(),
+                security(),
+                /* halted= */ lifecycle.cause().map(String::valueOf),
+                awaitsSpace.getAsBoolean(),
+                raft.parked(),
+                drain().isDrained(),
+                awaitsRestart,
+                /* givesUp= */ awaitsRestart ? Optional.of(host.recovery().lost()) : Optional.empty(),
+                foundsAlone,
+                /* forwards= */ true,
+                /* standby= */ config.settings().isStandby()
+                        && !raft.configuration().isVoter(raft.self()),
+                /* unready= */ Optional.of(node.obstacle()).filter(reason -> !reason.isEmpty()),
+                raft.configuration().isJoint(),
+                Optional.of(raft.transferTarget()).filter(id -> !id.isNone()).map(node::name),
+                members.describe(raft));
+    }
+
+    @Override
+    public StatusResponse.Snapshot snapshot() {
+        return snapshot(node.status().snapshot());
+    }
+
+    private StatusResponse.Snapshot snapshot(EntryId last) {
+        SnapshotReport snapshot = engine.snapshotReport();
+        return new StatusResponse.Snapshot(
+                last.index(),
+                last.term(),
+                snapshot.sizeBytes(),
+                snapshot.writtenAt().map(at -> at.truncatedTo(ChronoUnit.MILLIS)),
+                snapshot.savingBytes(),
+                snapshot.receiving().map(this::receiving));
+    }
+
+    private StatusResponse.Receiving receiving(SnapshotReport.Receiving snapshot) {
+        EntryId last = snapshot.last();
+        return new StatusResponse.Receiving(
+                node.name(snapshot.from()), last.index(), last.term(), snapshot.bytes(), snapshot.totalBytes());
+    }
+
+    private StatusResponse.Disk disk(DiskUsage disk) {
+        return new StatusResponse.Disk(
+                disk.directory().toString(),
+                TimeUnit.NANOSECONDS.toMillis(engine.meters().fsyncTimes().fastestNanos()),
+                disk.logBytes(),
+                disk.snapshotBytes(),
+                disk.trashBytes(),
+                disk.freeBytes(),
+                diskBudget().report().map(NodeReporter::budget));
+    }
+
+    private static StatusResponse.Budget budget(DiskBudget.Report budget) {
+        List<StatusResponse.Shortage> shortages = budget.shortages().stream()
+                .map(shortage -> new StatusResponse.Shortage(shortage.work().code(), shortage.missingBytes()))
+                .toList();
+        return new StatusResponse.Budget(
+                budget.headroomBytes(), budget.reservedBytes(), budget.availableBytes(), shortages);
+    }
+
+    @Override
+    public String name() {
+        return config.name();
+    }
+
+    @Override
+    public URI url() {
+        return config.advertise();
+    }
+
+    @Override
+    public String clusterName() {
+        return birth.clusterName();
+    }
+
+    @Override
+    public String cluster() {
+        return birth.cluster();
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return config.electionTimeout();
+    }
+
+    @Override
+    public String digestVersion() {
+        // Another version of the application may write the same state in another form.
+        return Release.withApplication() + (machine.restorable().hasDatabase() ? " with a database" : "");
+    }
+
+    @Override
+    public List<PeerStatus> peers() {
+        return engine.transport().peers();
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return directory.filter(DataDirectory::lacksRoom).isPresent()
+                || (awaitsSpace.getAsBoolean() && diskBudget().isExhausted());
+    }
+
+    @Override
+    public Optional<String> slow() {
+        return engine.meters().slowness().explanation(System.nanoTime());
+    }
+
+    @Override
+    public Optional<Instant> lastBackup() {
+        return schedule.map(BackupSchedule::last);
+    }
+
+    @Override
+    public StatusResponse.Security security() {
+        return host.security().status();
+    }
+
+    @Override
+    public Optional<StoreReport> store() {
+        return machine.store();
+    }
+
+    @Override
+    public DiskBudget diskBudget() {
+        return host.diskBudget();
+    }
+
+    @Override
+    public DrainRoutes.Node drain() {
+        return host.drain();
+    }
+
+    @Override
+    public List<Route> recoveryRoutes(ResponseContext context) {
+        return host.recovery().coordinator().routes(context);
+    }
+
+    @Override
+    public boolean isRunTimeGroup() {
+        return config.group().isRunTime();
+    }
+
+    @Override
+    public boolean isPlain() {
+        return config.group().isPlain();
+    }
+}

@@ -1,0 +1,608 @@
+package io.raftlite.node.group;
+
+import static java.util.Objects.requireNonNull;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import io.raftlite.RaftException;
+import io.raftlite.Status;
+import io.raftlite.http.Security;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.RaftNode;
+import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.api.ResourceUsage;
+import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.api.StateWaiters;
+import io.raftlite.node.backup.Backup;
+import io.raftlite.node.backup.BackupSchedule;
+import io.raftlite.node.backup.BackupTrial;
+import io.raftlite.node.backup.Backups;
+import io.raftlite.node.backup.NodeBackups;
+import io.raftlite.node.backup.NodeStateMachine;
+import io.raftlite.node.bootstrap.NodeBootstrap;
+import io.raftlite.node.calls.Calls;
+import io.raftlite.node.calls.FutureCompleter;
+import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.engine.Engine;
+import io.raftlite.node.engine.GroupLifecycle;
+import io.raftlite.node.engine.NodeBudgets;
+import io.raftlite.node.engine.NodeCalls;
+import io.raftlite.node.events.EventFeed;
+import io.raftlite.node.host.LeadershipDrain;
+import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.host.NodeSecurity;
+import io.raftlite.node.host.ShutdownHook;
+import io.raftlite.node.http.AccessDeniedLog;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.Problem;
+import io.raftlite.node.members.CommonVersion;
+import io.raftlite.node.members.ConsistencyMonitor;
+import io.raftlite.node.members.LocalMember;
+import io.raftlite.node.members.MemberAddresses;
+import io.raftlite.node.members.MemberRegistration;
+import io.raftlite.node.members.MoveValidator;
+import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.metrics.NodeMetrics;
+import io.raftlite.node.recovery.RecoverableGroup;
+import io.raftlite.node.state.NodeDatabase;
+import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.threads.Lazy;
+import io.raftlite.node.threads.SerialTask;
+import io.raftlite.protocol.BackupHeader;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.StateMachine;
+import io.undertow.server.HttpHandler;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One member of one group, with all its parts. Programs see it as a {@link RaftNode}, and routes as a {@link ServedNode}. Thread-safe. */
+public final class RunningGroup implements ServedNode, AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
+
+    private final RaftNode node;
+    private final NodeConfig config;
+    private final NodeHost host;
+    private final NodeSecurity security;
+    private final Birth birth;
+    private final Optional<DataDirectory> directory;
+    private final Optional<NodeDatabase> database;
+    private final NodeReport report;
+    private final NodeStateMachine machine;
+    private final NodeBackups backups;
+    private final Optional<BackupSchedule> schedule;
+    private final Engine engine;
+    private final FutureCompleter completer;
+    private final NodeCalls callContext;
+    private final Calls calls;
+    private final Calls requests;
+    private final StateReads reads;
+    private final ApplicationHooks hooks;
+    private final GroupLifecycle lifecycle = new GroupLifecycle();
+    private final LocalMember member;
+    private final EventFeed feed;
+    private final AccessDeniedLog refusals;
+    private final CommonVersion version;
+    /** Started by the first call of {@link #commonVersion}, which most programs never make. */
+    private final Supplier<SerialTask> versionCheck;
+
+    /** Stays true: a follower that falls behind later still forwards requests. */
+    private volatile boolean hasCaughtUp;
+
+    private volatile boolean awaitsSpace;
+
+    private @Nullable NodeHandler handler;
+
+    private RunningGroup(
+            NodeHost host,
+            NodeConfig config,
+            NodeBudgets budgets,
+            Birth birth,
+            Optional<DataDirectory> directory,
+            StateMachine machine,
+            Optional<NodeDatabase> database,
+            int commandVersion,
+            Optional<NodeBootstrap.CatalogIdentity> given) {
+        this.config = config;
+        this.node = new RaftNode(this);
+        this.refusals = new AccessDeniedLog(config.name());
+        this.host = host;
+        this.security = host.security();
+
+        this.birth = birth;
+        this.directory = directory;
+        this.database = database;
+        this.machine = new NodeStateMachine(
+                config.name(),
+                machine,
+                config.spoolDirectory(),
+                config.inMemory(),
+                () -> directory.isPresent() && directory.get().log().isFull());
+        this.completer = new FutureCompleter(host.callbacks());
+        boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
+                .isPresent();
+        this.engine = new Engine(
+                host,
+                host.engineSettings(config),
+                budgets,
+                birth,
+                directory,
+                this.machine,
+                database,
+                lifecycle,
+                isFromBackup);
+        completer.setApplier(engine::applierThread);
+        // The catalog takes no restore, so its backups would be useless.
+        this.schedule = config.group().isCatalog() ? Optional.empty() : host.backupSchedule(config);
+        // The catalog decides who founds its groups.
+        boolean foundsAlone = !config.group().isRunTime()
+                && config.join().isEmpty()
+                && config.members().size() == 1;
+        this.report = new NodeReporter(
+                this,
+                host,
+                config,
+                birth,
+                engine,
+                lifecycle,
+                this.machine,
+                directory,
+                schedule,
+                foundsAlone,
+                () -> awaitsSpace);
+        this.member = new LocalMember(
+                config.name(),
+                report.digestVersion(),
+                config.advertise(),
+                birth.cluster(),
+                engine.monitor()::published,
+                engine::address,
+                security.peers(),
+                host.background());
+        this.callContext = new NodeCalls(
+                engine,
+                lifecycle,
+                new MoveValidator(member, engine.transport()),
+                config.electionTimeout(),
+                !config.group().isPlain());
+        Duration retryTimeout = config.settings().retryTimeout();
+        this.calls = Calls.ofProgram(callContext, retryTimeout, completer, config.hasTokens());
+        this.requests = Calls.ofRequests(callContext, config.electionTimeout().multipliedBy(2));
+        this.reads = new StateReads(this, this.machine, calls, completer, budgets.waiters());
+        this.hooks = new ApplicationHooks(
+                config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
+        BackupTrial trial = new BackupTrial(
+                machine, this.machine.restorable(), database, engine.applier(), lifecycle::isStopping, this::haltWith);
+        this.backups = new NodeBackups(
+                this,
+                birth,
+                calls,
+                machine,
+                this.machine,
+                database,
+                trial,
+                host.diskBudget(),
+                engine::logTimeMillis,
+                () -> engine.lastKeyHashes(BackupHeader.MAX_KEYS),
+                () -> host.catalogFields(config));
+        this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);
+        engine.monitor().follow(status -> {
+            hooks.publish(status);
+            feed.afterStep(status);
+        });
+        this.version = new CommonVersion(security.peers(), this::status, commandVersion);
+        this.versionCheck = new Lazy<>(() -> everySecond("the check of versions", version::mayRise, version::refresh));
+        NodeReporter.started();
+        // When a node halts, its open calls fail at once.
+        lifecycle.onStop(calls::close);
+        lifecycle.onStop(requests::close);
+        var unused = stopped()
+                .whenComplete((done, failure) -> this.machine.restorable().close());
+        // The connections of the host stay open, so the other members would not notice that this group has halted.
+        lifecycle.onStop(engine.transport()::close);
+        lifecycle.onceServed(feed::close);
+    }
+
+    /** Starts what runs beside the requests. */
+    private void startChecks(Optional<Catalog> catalog) {
+        RecoverableGroup recoverable = new RecoverableGroup(
+                config, birth, engine, directory, catalog, () -> obstacle().isEmpty(), this::change);
+        host.recovery().add(recoverable);
+        lifecycle.onStop(() -> host.recovery().remove(recoverable));
+        host.watchHeap(lifecycle, this::halt);
+        LeadershipDrain.Group drainable =
+                new LeadershipDrain.Group(config.group().name(), engine, callContext);
+        host.drain().add(drainable);
+        lifecycle.onStop(() -> host.drain().remove(drainable));
+        var unusedCopy = engine.transport().copied().thenAccept(reason -> {
+            // This node runs on a copy of a member's data, and must not vote.
+            logger.error("{} [MEMBER] the node halts: {}", config.name(), reason);
+            lifecycle.halt(new NodeException(reason));
+        });
+        var unused = ready();
+        everySecond("the expiry of sessions", engine::isExpiryDue, engine::expireSessions);
+        everySecond("the check of restores", backups::isDue, backups::check);
+        schedule.ifPresent(own -> host.scheduleBackups(lifecycle, () -> own.run(this, birth.cluster(), this::backup)));
+        Optional<URI> contact = config.group().isRunTime() ? config.join() : NodeBootstrap.contact(config, birth);
+        List<URI> others = new ArrayList<>(host.recovery().survivors(config));
+        others.addAll(config.members().values());
+        MemberRegistration joining = new MemberRegistration(
+                member, contact, others, config.settings().isStandby());
+        SerialTask registration = everySecond(
+                "the check of its membership", () -> !lifecycle.isAsked() && joining.isDue(), joining::register);
+        if (joining.isDue()) {
+            registration.wake();
+        }
+        if (!config.settings().checkData().isZero()) {
+            ConsistencyMonitor data = new ConsistencyMonitor(
+                    member, config.settings().checkData(), backups::digest, this::haltForWrongData);
+            everySecond(
+                    "the check of its data", () -> data.isDue() && obstacle().isEmpty(), data::check);
+        }
+    }
+
+    /** Starts a group on a host, which must route its requests to {@link #nodeHandler}. */
+    public static RunningGroup start(
+            NodeHost host,
+            NodeConfig config,
+            NodeBudgets budgets,
+            StateMachine machine,
+            BiFunction<RaftNode, HttpHandler, HttpHandler> web,
+            Optional<NodeBootstrap.CatalogIdentity> given)
+            throws NodeException {
+        // The state machine may throw here, so this comes before anything is opened.
+        int commandVersion = machine.commandVersion();
+        Birth birth = given.isPresent()
+                ? given.get().birth()
+                : NodeBootstrap.of(config, host.config().data(), host.security().peers());
+        Optional<NodeDatabase> database = NodeBootstrap.database(host, config, machine);
+        StateMachine driven = database.<StateMachine>map(NodeDatabase::state).orElse(machine);
+        Optional<DataDirectory> directory = Optional.empty();
+        if (!config.inMemory()) {
+            directory = Optional.of(NodeBootstrap.open(host, config, birth, driven, database, given));
+            birth = directory.get().birth();
+        }
+        RunningGroup group =
+                new RunningGroup(host, config, budgets, birth, directory, driven, database, commandVersion, given);
+        boolean isStarted = false;
+        try {
+            group.handler = new NodeHandler(
+                    group, config, host.security(), group.engine, group.callContext, api -> web.apply(group.node, api));
+            group.startChecks(config.group().isCatalog() ? Optional.of((Catalog) machine) : Optional.empty());
+            isStarted = true;
+            return group;
+        } finally {
+            if (!isStarted) {
+                group.close();
+            }
+        }
+    }
+
+    /** Returns this group as its program sees it. */
+    public RaftNode node() {
+        return node;
+    }
+
+    public NodeHost host() {
+        return host;
+    }
+
+    /** Returns the calls of the program, which wait longer for a leader than {@link #calls}. */
+    public Calls programCalls() {
+        return calls;
+    }
+
+    public StateReads reads() {
+        return reads;
+    }
+
+    public ApplicationHooks hooks() {
+        return hooks;
+    }
+
+    public CompletableFuture<Applied> read(ByteBuffer query, Consistency consistency, long minIndex) {
+        return completer.relay(engine.read(query, consistency, minIndex));
+    }
+
+    public CompletableFuture<Applied> change(ConfigurationChange change) {
+        try {
+            return calls.change(MemberAddresses.read(requireNonNull(change, "change"), status()));
+        } catch (RaftException.Rejected wrong) {
+            return CompletableFuture.failedFuture(wrong);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Applied> takeSnapshot() {
+        return completer.relay(engine.call(Replica::takeSnapshot));
+    }
+
+    public CompletableFuture<Void> ready() {
+        return new ReadinessWaiter(engine, lifecycle, completer, () -> hasCaughtUp = true).await();
+    }
+
+    public int commonVersion() {
+        var unused = versionCheck.get();
+        boolean mayBlock = !NodeHost.isProtocolThread() && Thread.currentThread() != engine.applierThread();
+        return mayBlock ? version.awaitFirst(host.background()) : version.get();
+    }
+
+    @Override
+    public CompletableFuture<Integer> fetchCommonVersion() {
+        return completer.relay(version.fetch(host.background()));
+    }
+
+    @Override
+    public Calls calls() {
+        return requests;
+    }
+
+    @Override
+    public StateWaiters waiters() {
+        return reads.waiters();
+    }
+
+    @Override
+    public Executor background() {
+        return engine.background();
+    }
+
+    @Override
+    public SerialTask everySecond(String what, BooleanSupplier isDue, Runnable task) {
+        SerialTask added = host.checks().add(config.name() + " [STATE] " + what, isDue, task);
+        lifecycle.onceServed(added::end);
+        return added;
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> digest(long index) {
+        return backups.digest(index);
+    }
+
+    @Override
+    public CompletableFuture<ApiResponse.Stream> capture() {
+        // The state is captured only when it is written, because a response may be dropped.
+        ApiResponse.Stream inMemory = new Backups(backups)::writeTo;
+        ApiResponse.FileBacked onDisk = inMemory::writeTo;
+        return requests.read(NodeStateMachine.BARRIER)
+                .thenApply(ready -> backups.isWrittenFromFiles() ? onDisk : inMemory);
+    }
+
+    public long backup(Path file) throws IOException {
+        return new Backups(backups).write(file);
+    }
+
+    public long restore(Path file) throws IOException {
+        return new Backups(backups).restore(file);
+    }
+
+    @Override
+    public long restoreAny(Path backup) throws IOException {
+        return new Backups(backups).restoreAny(backup);
+    }
+
+    @Override
+    public String whoseBackup(Path backup) throws IOException {
+        return Backup.verify(backup).describeOrigin(birth.clusterName(), birth.cluster());
+    }
+
+    @Override
+    public Status status() {
+        return engine.monitor().status();
+    }
+
+    @Override
+    public CompletableFuture<Status> await(Predicate<Status> condition, Duration limit) {
+        return engine.monitor().await(condition, limit);
+    }
+
+    @Override
+    public String name(NodeId member) {
+        return engine.name(member);
+    }
+
+    @Override
+    public Optional<URI> address(NodeId member) {
+        return engine.address(member);
+    }
+
+    @Override
+    public NodeReport report() {
+        return report;
+    }
+
+    @Override
+    public ResourceUsage resources() {
+        NodeHandler served = handler;
+        return new ResourceUsage(
+                served == null ? 0 : served.clients().inFlight(),
+                engine.loop().queues(),
+                engine.sessions(),
+                directory.map(DataDirectory::usage),
+                engine.meters().fsyncTimes());
+    }
+
+    public MultiCollector metrics() {
+        return NodeMetrics.of(this, engine.meters());
+    }
+
+    @Override
+    public ApiResponse metrics(String accept) {
+        return NodeMetrics.response(NodeMetrics.of(this, engine.meters()), accept);
+    }
+
+    @Override
+    public CompletableFuture<ApiResponse> events(ApiRequest request) {
+        return feed.subscribe(request);
+    }
+
+    @Override
+    public void countProblem(Problem problem) {
+        engine.meters().problem(problem.code());
+    }
+
+    @Override
+    public AccessDeniedLog refusals() {
+        return refusals;
+    }
+
+    @Override
+    public PeerApiClient peers() {
+        return security.peers();
+    }
+
+    @Override
+    public Security security() {
+        return security.calls();
+    }
+
+    @Override
+    public String obstacle() {
+        if (lifecycle.isAsked()) {
+            return lifecycle.cause().isPresent() ? "the node has halted" : "the node is about to stop";
+        }
+        if (engine.monitor().published().leader().isNone()) {
+            return "the node has no leader";
+        }
+        return hasCaughtUp ? "" : "the node is catching up";
+    }
+
+    @Override
+    public boolean isStopping() {
+        return lifecycle.isStopping();
+    }
+
+    public HttpHandler handler() {
+        if (host.isPlain() && !config.settings().isMounted()) {
+            throw new IllegalStateException("the node has a port of its own: configure it with mounted()");
+        }
+        return nodeHandler();
+    }
+
+    @Override
+    public void onceServed(Runnable task) {
+        lifecycle.onceServed(task);
+    }
+
+    public CompletableFuture<Void> stopped() {
+        // A halting node completes this future on the protocol's thread. A callback that closes the node waits for that
+        // thread, so callbacks run elsewhere.
+        CompletableFuture<Void> stopped = lifecycle.stopped();
+        return stopped.isDone() ? stopped.copy() : completer.relay(stopped);
+    }
+
+    public NodeConfig config() {
+        return config;
+    }
+
+    public void closeAtExit() {
+        ShutdownHook.run(config.name(), this::close, lifecycle.stopped());
+    }
+
+    @Override
+    public void close() {
+        Shutdown.close(host, List.of(parts()));
+    }
+
+    private CompletableFuture<Applied> writeHere(BiConsumer<Replica, CompletableFuture<Applied>> call) {
+        return engine.isDiskFull() && status().isLeader()
+                ? CompletableFuture.failedFuture(OutOfResourceErrors.DISK)
+                : completer.relay(engine.call(call));
+    }
+
+    /** Returns the size of the log, the snapshots and the database; reads the disk. */
+    public long diskBytes() {
+        return directory
+                        .map(DataDirectory::usage)
+                        .map(disk -> disk.logBytes() + disk.snapshotBytes())
+                        .orElse(0L)
+                + database.map(NodeDatabase::sizeBytes).orElse(0L);
+    }
+
+    public NodeHandler nodeHandler() {
+        return requireNonNull(handler, "the node has no handler");
+    }
+
+    /** Waits until a call of {@link #close} has released the data. */
+    public void awaitClosed() {
+        ShutdownHook.await(lifecycle.closed());
+        ShutdownHook.await(stopped());
+    }
+
+    public NodeCalls callContext() {
+        return callContext;
+    }
+
+    public boolean isStore() {
+        return machine.store().isPresent();
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    /** Halts the node because of {@code cause}. {@link #stopped} completes first, because little else may work. */
+    public void halt(Error cause) {
+        lifecycle.halt(cause);
+        engine.loop().execute(() -> {
+            throw cause;
+        });
+    }
+
+    /** Halts the node in the next step of its loop. */
+    public void haltWith(RuntimeException cause) {
+        engine.loop().execute(() -> {
+            throw cause;
+        });
+    }
+
+    /** Records for the status that this group has halted on a full disk, and that its node will open it again. */
+    public void markAwaitingSpace() {
+        awaitsSpace = true;
+    }
+
+    public GroupLifecycle lifecycle() {
+        return lifecycle;
+    }
+
+    /** Halts the node because its data is wrong, and makes all later starts with it fail. */
+    private void haltForWrongData(String reason) {
+        directory.ifPresent(data -> data.condemn(reason));
+        haltWith(new IllegalStateException(reason));
+    }
+
+    public Shutdown.Group parts() {
+        return new Shutdown.Group(
+                config.name(),
+                lifecycle,
+                engine,
+                callContext,
+                List.of(calls, requests),
+                hooks,
+                Optional.ofNullable(handler).map(NodeHandler::clients),
+                directory);
+    }
+}
