@@ -1,7 +1,6 @@
 package io.raftlite.node;
 
-import io.raftlite.node.access.TokenFile;
-import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.access.MemberCredentials;
 import okhttp3.Request;
 
 /** The requests that a node sends to the HTTP API of others on its own behalf. No client is behind them. */
@@ -10,6 +9,6 @@ public final class OwnRequests {
 
     /** Starts a request that other nodes with the same tokens accept as one of a member. */
     public static Request.Builder to(NodeConfig config, String url) {
-        return PeerApiClient.request(config.settings().tokens().flatMap(TokenFile::proof), url);
+        return MemberCredentials.request(config.settings().tokens(), url);
     }
 }

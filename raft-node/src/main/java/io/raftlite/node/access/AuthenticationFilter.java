@@ -1,5 +1,7 @@
 package io.raftlite.node.access;
 
+import static io.raftlite.node.access.MemberCredentials.FORWARDED;
+
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Dashboard;
@@ -21,7 +23,6 @@ import io.undertow.util.Methods;
 import io.undertow.util.SameThreadExecutor;
 import java.net.InetAddress;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -46,14 +47,11 @@ import org.xnio.IoUtils;
  * later: those for the route by its {@link Permission}, those for keys by its handler.
  */
 public final class AuthenticationFilter {
-    /** The header that identifies a request as one of a member itself, not of a client. */
-    public static final String MEMBER = "X-Raft-Member";
-
-    private static final HttpString MEMBER_HEADER = new HttpString(MEMBER);
+    private static final HttpString MEMBER_HEADER = new HttpString(MemberCredentials.MEMBER);
+    private static final HttpString OTHERS_HEADER = new HttpString(MemberCredentials.OTHERS);
     private static final AttachmentKey<AuthenticationFilter> LAST_FILTER =
             AttachmentKey.create(AuthenticationFilter.class);
     private static final String NO_TOKEN = "the request has no token; send the header Authorization: Bearer TOKEN";
-    private static final String FORWARDED = "Raft-Certificate ";
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +([!-~]+) *");
 
     /** The maximum number of delayed responses; beyond it, the connections of senders with wrong tokens are closed. */
@@ -140,8 +138,9 @@ public final class AuthenticationFilter {
         HeaderValues sent = exchange.getRequestHeaders().get(Headers.AUTHORIZATION);
         if (sent == null) {
             String proof = exchange.getRequestHeaders().getFirst(MEMBER_HEADER);
-            return proof != null && mayBeMember.test(exchange) && tokens.isProof(proof)
-                    ? Authentication.succeeded(AccessRights.OF_A_MEMBER, () -> tokens.isProof(proof))
+            List<String> others = otherProofs(exchange);
+            return proof != null && mayBeMember.test(exchange) && isProof(proof, others)
+                    ? Authentication.succeeded(AccessRights.OF_A_MEMBER, () -> isProof(proof, others))
                     : authenticate(table -> table.ofCertificate(() -> names.apply(exchange)), NO_TOKEN, false);
         }
         if (sent.size() == 1 && sent.getFirst().startsWith(FORWARDED)) {
@@ -156,15 +155,13 @@ public final class AuthenticationFilter {
                 table -> table.find(token), "this node does not know the token; ask its operator for another", true);
     }
 
-    /**
-     * Returns the {@code Authorization} with which a node forwards the request of a client that has no token: the node's proof,
-     * and the names in the client's certificate. Without it, the target would take the node's certificate for the client's. A
-     * node of release 1.2 refuses it.
-     */
-    public static String forwarded(Optional<TokenFile> tokens, Set<String> names) {
-        return Stream.concat(Stream.of(tokens.map(TokenFile::proof).orElse("none")), names.stream())
-                .map(word -> URLEncoder.encode(word, StandardCharsets.UTF_8))
-                .collect(Collectors.joining(",", FORWARDED, ""));
+    private static List<String> otherProofs(HttpServerExchange exchange) {
+        String sent = exchange.getRequestHeaders().getFirst(OTHERS_HEADER);
+        return sent == null ? List.of() : List.of(sent.split(",", 2));
+    }
+
+    private boolean isProof(String proof, List<String> others) {
+        return tokens.isProof(proof) || others.stream().anyMatch(tokens::isProof);
     }
 
     private Authentication authenticateForwarded(HttpServerExchange exchange, String credentials) {
@@ -174,7 +171,7 @@ public final class AuthenticationFilter {
                     .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
                     .toList();
             Set<String> client = new TreeSet<>(words.subList(1, words.size()));
-            return mayBeMember.test(exchange) && tokens.isProof(words.get(0))
+            return mayBeMember.test(exchange) && isProof(words.get(0), otherProofs(exchange))
                     ? authenticate(table -> table.ofCertificate(() -> client), NO_TOKEN, false)
                     : Authentication.failed(refusal, true);
         } catch (IllegalArgumentException malformed) {

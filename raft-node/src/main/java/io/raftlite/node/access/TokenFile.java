@@ -13,8 +13,10 @@ import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,26 +140,31 @@ public final class TokenFile {
         return table.proof();
     }
 
-    /** Returns the proof before the last change of the file, for a member that has not got that change yet. */
-    public String previousProof() {
-        return previous.proof;
+    /** Returns the proofs for members whose file differs: that of the administrators, and the one before the last change. */
+    List<String> otherProofs() {
+        return Stream.concat(table.proofOfAdmins().stream(), Stream.of(previous.proof))
+                .toList();
     }
 
-    /** Returns the {@link #proof()} of a file, for callers without a running node; empty if the file cannot be used. */
-    public static Optional<String> proof(Path file) {
+    /** Reads a file once, for callers without a running node; empty if it cannot be used. */
+    static Optional<TokenTable> table(Path file) {
         try {
-            return Optional.of(TokenTable.parse(read(file)).proof());
+            return Optional.of(TokenTable.parse(read(file)));
         } catch (IOException | IllegalArgumentException unusable) {
             return Optional.empty();
         }
     }
 
-    /** Returns whether {@code proof} comes from a node with the same file, now or less than a minute ago. */
+    /** Returns whether {@code proof} comes from a node with the same administrators, or with the file of less than a minute ago. */
     boolean isProof(String proof) {
         reloadIfDue(REMOVED_TOKEN_NANOS);
-        return isEqual(proof, table.proof())
-                || isPrevious(proof)
-                || (reloadIfDue(NEW_TOKEN_NANOS) && isEqual(proof, table.proof()));
+        return isCurrent(proof) || isPrevious(proof) || (reloadIfDue(NEW_TOKEN_NANOS) && isCurrent(proof));
+    }
+
+    private boolean isCurrent(String proof) {
+        TokenTable now = table;
+        return isEqual(proof, now.proof())
+                || now.proofOfAdmins().filter(own -> isEqual(proof, own)).isPresent();
     }
 
     private boolean isPrevious(String proof) {

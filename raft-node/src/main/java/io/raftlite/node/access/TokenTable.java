@@ -1,5 +1,7 @@
 package io.raftlite.node.access;
 
+import io.raftlite.node.http.AccessRights;
+import io.raftlite.node.http.TokenRole;
 import io.raftlite.tls.TextFiles;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -22,10 +24,12 @@ final class TokenTable {
 
     private final Map<String, TokenLine> certificates = new TreeMap<>();
     private final String proof;
+    private final Optional<String> proofOfAdmins;
     private final int size;
 
     private TokenTable(Map<String, Known> known) {
         Buffer all = new Buffer().writeUtf8("a member of the cluster");
+        Buffer admins = new Buffer();
         known.forEach((proof, token) -> {
             TokenLine line = token.line;
             if (proof.startsWith(TokenLine.CERTIFICATE)) {
@@ -34,10 +38,17 @@ final class TokenTable {
             } else {
                 byte[] bytes = hash(line);
                 all.write(bytes);
+                if (line.lastDay().isEmpty()
+                        && line.rights().rules().contains(new AccessRights.Rule(TokenRole.ADMIN, ""))) {
+                    admins.write(bytes);
+                }
                 lines.computeIfAbsent(bytes[0], unused -> new ArrayList<>()).add(line);
             }
         });
         this.proof = all.sha256().hex();
+        this.proofOfAdmins = admins.size() == 0
+                ? Optional.empty()
+                : Optional.of(admins.writeUtf8("the administrators").sha256().hex());
         this.size = known.size();
     }
 
@@ -111,6 +122,14 @@ final class TokenTable {
      */
     String proof() {
         return proof;
+    }
+
+    /**
+     * Returns a proof that depends only on the tokens with all permissions and no last day; empty if there is none. Whoever can compute
+     * it from a token has these permissions anyway.
+     */
+    Optional<String> proofOfAdmins() {
+        return proofOfAdmins;
     }
 
     int size() {

@@ -4,7 +4,7 @@ import io.raftlite.http.Security;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.TlsConfig;
-import io.raftlite.node.access.AuthenticationFilter;
+import io.raftlite.node.access.MemberCredentials;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.config.StartFailures;
 import io.raftlite.node.http.Addresses;
@@ -56,9 +56,8 @@ public final class NodeSecurity implements AutoCloseable {
         // An election timeout has ten round trips, and a request on a new connection takes up to four.
         this.peers = new PeerApiClient(calls(), tokens, config.electionTimeout().dividedBy(2));
         this.forwarder = new RequestForwarder(
-                calls(),
-                peers.atLeast(RequestForwarder.PROBE_TIMEOUT),
-                request -> AuthenticationFilter.forwarded(tokens, Security.names(request)));
+                calls(), peers.atLeast(RequestForwarder.PROBE_TIMEOUT), request -> new MemberCredentials(tokens)
+                        .forwarded(Security.names(request)));
     }
 
     private static Optional<TokenFile> readTokens(NodeConfig config) throws NodeException {

@@ -66,7 +66,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     private final HttpServerExchange exchange;
     private final String hops;
-    private final String certificate;
+    private final okhttp3.Headers certificate;
     private final AtomicLong receivedBytes = new AtomicLong();
     private volatile @Nullable Call call;
     private volatile boolean hasResponse;
@@ -78,9 +78,9 @@ final class ForwardedRequest implements TargetMonitor.Request {
     /**
      * Takes over an exchange; the thread of its connection must call this.
      *
-     * @param certificate the {@code Authorization} for a client that has sent none
+     * @param certificate the headers for a client that has sent no {@code Authorization}
      */
-    ForwardedRequest(HttpServerExchange exchange, String hops, String certificate) {
+    ForwardedRequest(HttpServerExchange exchange, String hops, okhttp3.Headers certificate) {
         this.exchange = exchange;
         this.hops = hops;
         this.certificate = certificate;
@@ -182,7 +182,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
             sent.eachValue(new HttpString(name)).forEach(value -> headers.addUnsafeNonAscii(name, value));
         }
         if (!sent.contains(Headers.AUTHORIZATION)) {
-            headers.add(Headers.AUTHORIZATION_STRING, certificate);
+            headers.addAll(certificate);
         }
         if (!sent.contains(Headers.ACCEPT_ENCODING)) {
             // OkHttp would ask for gzip.

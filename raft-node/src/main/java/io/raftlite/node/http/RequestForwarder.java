@@ -95,7 +95,7 @@ public final class RequestForwarder implements AutoCloseable {
     /** @param base the port of a node, or one of its groups */
     private record Target(HttpUrl base, HttpUrl url) {}
 
-    private final Function<HttpServerExchange, String> certificate;
+    private final Function<HttpServerExchange, okhttp3.Headers> certificate;
     private final Lazy<OkHttpClient> client;
     private final Lazy<OkHttpClient> probes;
 
@@ -108,9 +108,9 @@ public final class RequestForwarder implements AutoCloseable {
 
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
-    /** @param certificate returns the {@code Authorization} that identifies a client without one by its certificate */
+    /** @param certificate returns the headers that identify a client without an {@code Authorization} by its certificate */
     public RequestForwarder(
-            Security security, Duration probeTimeout, Function<HttpServerExchange, String> certificate) {
+            Security security, Duration probeTimeout, Function<HttpServerExchange, okhttp3.Headers> certificate) {
         this.certificate = certificate;
         this.probes = new Lazy<>(() -> security.client(probeTimeout)
                 .connectionPool(new ConnectionPool(MAX_IDLE, IDLE_MILLIS, TimeUnit.MILLISECONDS))

@@ -8,7 +8,7 @@ import io.raftlite.Status;
 import io.raftlite.common.HttpRetries;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
-import io.raftlite.node.access.AuthenticationFilter;
+import io.raftlite.node.access.MemberCredentials;
 import io.raftlite.node.access.TokenFile;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.JsonBuilder;
@@ -96,7 +96,7 @@ public final class PeerApiClient implements AutoCloseable {
         private volatile long askedNanos = System.nanoTime() - UNUSED_NANOS / 2;
     }
 
-    private final Optional<TokenFile> tokens;
+    private final MemberCredentials credentials;
     private final Duration minTimeout;
     private final Lazy<OkHttpClient> client;
     /** The latest polls, by the host and port of the process and by the wanted fact. */
@@ -112,7 +112,7 @@ public final class PeerApiClient implements AutoCloseable {
      * @param minTimeout replaces shorter timeouts, in which no response could come from a distant node
      */
     public PeerApiClient(Security security, Optional<TokenFile> tokens, Duration minTimeout) {
-        this.tokens = tokens;
+        this.credentials = new MemberCredentials(tokens);
         this.minTimeout = minTimeout;
         // A connection lasts from one poll to the next. If the peer was restarted, the request is repeated.
         this.client = new Lazy<>(() -> HttpRetries.on(security.client(STATUS_TIMEOUT))
@@ -280,17 +280,10 @@ public final class PeerApiClient implements AutoCloseable {
 
     private Request.Builder request(String url) throws IOException {
         try {
-            return request(tokens.map(TokenFile::proof), url);
+            return credentials.request(url);
         } catch (IllegalArgumentException noUrl) {
             throw new IOException(noUrl.getMessage(), noUrl);
         }
-    }
-
-    /** Starts a request that nodes with the same tokens accept as one of a member, by its {@link TokenFile#proof()}. */
-    public static Request.Builder request(Optional<String> proof, String url) {
-        Request.Builder request = new Request.Builder().url(url);
-        proof.ifPresent(own -> request.header(AuthenticationFilter.MEMBER, own));
-        return request;
     }
 
     /** Cancels the requests in flight. */

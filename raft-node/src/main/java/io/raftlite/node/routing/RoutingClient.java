@@ -5,11 +5,9 @@ import io.raftlite.common.Timer;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
-import io.raftlite.node.access.AuthenticationFilter;
+import io.raftlite.node.access.MemberCredentials;
 import io.raftlite.node.access.TokenFile;
-import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.protocol.Forwarding;
-import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,7 +24,6 @@ import okhttp3.Callback;
 import okhttp3.Dispatcher;
 import okhttp3.Headers;
 import okhttp3.HttpUrl;
-import okhttp3.Interceptor;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -54,7 +51,7 @@ public final class RoutingClient implements AutoCloseable {
 
     private final OkHttpClient polls;
     private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
-    private final Optional<TokenFile> tokens;
+    private final MemberCredentials credentials;
     private final Duration timeout;
     private final ByteBudget results;
     private final ByteBudget waiters;
@@ -62,7 +59,7 @@ public final class RoutingClient implements AutoCloseable {
     /** @param timeout how long one node may take before another one is asked */
     public RoutingClient(
             Security security, Optional<TokenFile> tokens, Duration timeout, ByteBudget results, ByteBudget waiters) {
-        this.tokens = tokens;
+        this.credentials = new MemberCredentials(tokens);
         this.timeout = timeout;
         this.results = results;
         this.waiters = waiters;
@@ -70,7 +67,6 @@ public final class RoutingClient implements AutoCloseable {
                 .connectTimeout(timeout.dividedBy(2))
                 .readTimeout(Duration.ZERO)
                 .dispatcher(PlainHttp.dispatcher("raft-route", MAX_POLLS))
-                .addInterceptor(this::withEitherProof)
                 .addNetworkInterceptor(chain -> {
                     Objects.requireNonNull(chain.request().tag(AtomicBoolean.class))
                             .set(true);
@@ -79,22 +75,9 @@ public final class RoutingClient implements AutoCloseable {
                 .build();
     }
 
-    /** Repeats a refused request with the previous proof, because this node may get a new file of tokens before the others. */
-    private Response withEitherProof(Interceptor.Chain chain) throws IOException {
-        Response response = chain.proceed(chain.request());
-        if (response.code() != StatusCodes.UNAUTHORIZED || tokens.isEmpty()) {
-            return response;
-        }
-        response.close();
-        return chain.proceed(chain.request()
-                .newBuilder()
-                .header(AuthenticationFilter.MEMBER, tokens.get().previousProof())
-                .build());
-    }
-
     /** Starts a request that a node without the group refuses: it could not forward the proof. */
     Request.Builder request(String url) {
-        return PeerApiClient.request(tokens.map(TokenFile::proof), url).header(Forwarding.HOPS_HEADER, "false");
+        return credentials.request(url).header(Forwarding.HOPS_HEADER, "false");
     }
 
     CompletableFuture<Received> send(Request.Builder request) {

@@ -269,7 +269,7 @@ class TokenFileTest {
     @Test
     void a_node_with_a_broken_file_still_proves_that_it_is_a_member() throws IOException {
         TokenFile tokens = open(line(TOKEN));
-        String proof = TokenFile.proof(file).orElseThrow();
+        String proof = TokenFile.table(file).map(TokenTable::proof).orElseThrow();
 
         Files.writeString(file, line(TOKEN) + "\nweb raed");
         pass(Duration.ofSeconds(2));
@@ -280,11 +280,11 @@ class TokenFileTest {
     @Test
     void nodes_with_the_same_tokens_know_each_other_also_while_the_file_changes() throws IOException {
         TokenFile tokens = open(line(TOKEN) + "\n" + line(OTHER));
-        String proof = TokenFile.proof(file).orElseThrow();
+        String proof = TokenFile.table(file).map(TokenTable::proof).orElseThrow();
         Files.writeString(file, "# in another order\n" + line(OTHER) + "\n" + line(TOKEN));
-        assertThat(TokenFile.proof(file)).contains(proof);
+        assertThat(TokenFile.table(file).map(TokenTable::proof)).contains(proof);
         Files.writeString(file, line(TOKEN));
-        String next = TokenFile.proof(file).orElseThrow();
+        String next = TokenFile.table(file).map(TokenTable::proof).orElseThrow();
 
         pass(Duration.ofMillis(100));
         assertThat(tokens.isProof(next)).isTrue();
@@ -296,7 +296,7 @@ class TokenFileTest {
     @Test
     void the_previous_file_is_a_proof_for_one_minute() throws IOException {
         TokenFile tokens = open(line(TOKEN));
-        String proof = TokenFile.proof(file).orElseThrow();
+        String proof = TokenFile.table(file).map(TokenTable::proof).orElseThrow();
         pass(Duration.ofDays(1));
         tokens.refresh();
         Files.writeString(file, line(OTHER));
@@ -312,7 +312,7 @@ class TokenFileTest {
     @Test
     void the_minute_of_the_previous_file_also_passes_at_a_node_that_is_paused() throws IOException {
         TokenFile tokens = open(line(TOKEN));
-        String proof = TokenFile.proof(file).orElseThrow();
+        String proof = TokenFile.table(file).map(TokenTable::proof).orElseThrow();
         Files.writeString(file, line(OTHER));
 
         pass(Duration.ofDays(1));
