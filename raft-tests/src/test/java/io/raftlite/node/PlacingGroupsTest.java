@@ -16,6 +16,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +124,51 @@ class PlacingGroupsTest {
         assertThat(List.of(put("x", "{\"replicas\":0}"), put("x", "{\"replicas\":1,\"on\":[\"A\"]}")))
                 .extracting(HttpResponse::statusCode)
                 .containsOnly(400);
+    }
+
+    @Test
+    void parallel_creates_of_a_client_spread_over_the_zones_and_the_nodes() {
+        assertThat(admin.createGroup("first", "store", 3, WAIT)).isTrue();
+        List<String> names = List.of("a", "b", "c", "d");
+
+        names.stream()
+                .map(name -> CompletableFuture.supplyAsync(
+                        () -> admin.createGroup(name, "store", 2, WAIT), task -> new Thread(task).start()))
+                .toList()
+                .forEach(created -> assertThat(created.join()).isTrue());
+
+        assertThat(names.stream().map(name -> String.join("", nodesOf(name))))
+                .containsExactlyInAnyOrder("AC", "AC", "BC", "BC");
+    }
+
+    @Test
+    void a_program_restores_a_directory_over_the_zones_and_removes_a_node() throws Exception {
+        Path backups = directory.resolve("monday");
+        admin.createGroup("near", "store", List.of("A", "B"), WAIT);
+        admin.createGroup("single", "store", List.of("B"), WAIT);
+        try (RaftClient near = client.group("near")) {
+            near.set("x", "1").join();
+        }
+        assertThat(admin.backupGroups(backups)).containsOnlyKeys("near", "single");
+        assertThatThrownBy(() -> admin.backupGroups(backups)).isInstanceOf(FileAlreadyExistsException.class);
+        List.of("near", "single").forEach(name -> admin.deleteGroup(name, WAIT));
+        await().atMost(WAIT).until(() -> admin.listGroups().leftovers().isEmpty());
+
+        assertThat(admin.restoreGroups(List.of(backups))).containsExactly("near", "single");
+
+        assertThat(nodesOf("near")).containsExactly("A", "C");
+        assertThat(nodesOf("single")).containsExactly("B");
+        assertThat(admin.removeNode("B", WAIT, step -> {})).containsExactly(Groups.CATALOG, "single");
+        assertThatThrownBy(() -> admin.removeNode("X", WAIT, step -> {}))
+                .isInstanceOfSatisfying(
+                        Refused.class, refusal -> assertThat(refusal.code()).isEqualTo("no-such-node"));
+        try (RaftClient near = client.group("near")) {
+            assertThat(near.get("x").join()).contains("1");
+        }
+        Files.delete(backups.resolve("single.raft"));
+        assertThatThrownBy(() -> admin.restoreGroups(List.of(backups)))
+                .isInstanceOfSatisfying(
+                        Refused.class, refusal -> assertThat(refusal.code()).isEqualTo("bad-backup"));
     }
 
     @Test

@@ -56,7 +56,7 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
         }
 
         /** Returns the zone of a node; empty if it has none, or has not registered. */
-        String zone(String node) {
+        public String zone(String node) {
             Register known = nodes.get(node);
             return known == null ? "" : known.zone();
         }

@@ -6,11 +6,14 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.catalog.Standbys;
 import io.raftlite.node.recovery.GroupDecision.Outcome;
+import io.raftlite.placement.Planner;
+import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.OverviewResponse.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,8 +68,6 @@ public final class RecoveryPlanner {
         if (nodes.filter(GroupDecision::continues).isEmpty()) {
             return decisions;
         }
-        Map<String, Integer> load = new TreeMap<>();
-        decisions.forEach(decision -> decision.members().ids().forEach(node -> load.merge(node, 1, Integer::sum)));
         // A lost node that is back on an empty disk joins the catalog at its restart.
         Set<String> hosts = new TreeSet<>(nodes.get().members().ids());
         reports.stream()
@@ -78,11 +79,38 @@ public final class RecoveryPlanner {
                 .flatMap(GroupDecision::source)
                 .flatMap(source -> catalog.map(state -> new Standbys(state, source.configuration())))
                 .ifPresent(standbys -> hosts.removeIf(standbys::has));
-        List<GroupDecision> refilled = new ArrayList<>();
+        Planner planner = new Planner(overview(decisions, hosts));
+        return decisions.stream().map(decision -> refill(decision, planner)).toList();
+    }
+
+    /** Describes the cluster as it will be after the decisions. A report has nothing about disk space. */
+    private OverviewResponse overview(List<GroupDecision> decisions, Set<String> hosts) {
+        List<OverviewResponse.Node> nodes = reports.stream()
+                .map(SurvivorReport::self)
+                .map(node -> new OverviewResponse.Node(
+                        node.id(),
+                        node.name(),
+                        node.port(),
+                        catalog.map(state -> state.zone(node.id())).orElse(""),
+                        /* up= */ true,
+                        /* drained= */ false,
+                        /* standby= */ false,
+                        hosts.contains(node.id()),
+                        List.of(),
+                        OptionalLong.empty(),
+                        OptionalLong.empty()))
+                .toList();
+        List<OverviewResponse.Group> groups = new ArrayList<>();
         for (GroupDecision decision : decisions) {
-            refilled.add(refill(decision, hosts, load));
+            String id = catalog.flatMap(state -> state.group(decision.group()))
+                    .map(GroupEntry::id)
+                    .orElse("");
+            List<Replica> members = decision.members().ids().stream()
+                    .map(node -> new Replica(node, /* voter= */ true, Replica.FOLLOWER))
+                    .toList();
+            groups.add(new OverviewResponse.Group(decision.group(), id, "", 0, 0, members, Optional.empty()));
         }
-        return refilled;
+        return new OverviewResponse(nodes, groups);
     }
 
     /** @param nodes the decision about the catalog, whose members are the nodes of the cluster */
@@ -130,29 +158,28 @@ public final class RecoveryPlanner {
     }
 
     /** Chooses the survivors that bring a group of the catalog back to its number of voters. A move is left to the catalog. */
-    private GroupDecision refill(GroupDecision decision, Set<String> nodes, Map<String, Integer> load) {
+    private GroupDecision refill(GroupDecision decision, Planner planner) {
         Optional<GroupEntry> entry = catalog.flatMap(state -> state.group(decision.group()))
                 .filter(group -> group.move().isEmpty());
         if (entry.isEmpty() || decision.source().isEmpty()) {
             return decision;
         }
         int voters = formerVoters(decision, entry.get());
-        List<Member> spares = new ArrayList<>();
-        reports.stream()
-                .map(SurvivorReport::self)
-                .filter(node ->
-                        nodes.contains(node.id()) && !decision.members().ids().contains(node.id()))
-                // Without a recorded incarnation, the lost member could not be told from the new one.
-                .filter(node -> decision.order().removed().stream()
-                        .noneMatch(old -> old.id().value().equals(node.id()) && old.incarnation() == 0))
-                .filter(node -> !isLeftOut(node.id(), decision))
-                .filter(node -> hasKind(node.id(), entry.get().kind()))
-                .sorted(Comparator.comparing((SurvivorReport.Node node) ->
-                                decision.outdated().contains(node.id()))
-                        .thenComparing(node -> load.getOrDefault(node.id(), 0)))
-                .limit(Math.max(0, voters - decision.members().voters()))
-                .forEach(node -> spares.add(Member.of(NodeId.of(node.id()), node.port(), Member.Kind.JOINING)));
-        spares.forEach(spare -> load.merge(spare.id().value(), 1, Integer::sum));
+        // Without a recorded incarnation, a lost member could not be told from a new one with its id.
+        Predicate<String> isAllowed = node -> !isLeftOut(node, decision)
+                && hasKind(node, entry.get().kind())
+                && decision.order().removed().stream()
+                        .noneMatch(old -> old.id().value().equals(node) && old.incarnation() == 0);
+        List<String> chosen = planner.addVoters(
+                decision.group(), voters - decision.members().voters(), isAllowed, node -> !decision.outdated()
+                        .contains(node));
+        List<Member> spares = chosen.stream()
+                .flatMap(id -> reports.stream()
+                        .map(SurvivorReport::self)
+                        .filter(node -> node.id().equals(id))
+                        .limit(1))
+                .map(node -> Member.of(NodeId.of(node.id()), node.port(), Member.Kind.JOINING))
+                .toList();
         return spares.isEmpty() ? decision : decision.with(decision.order().withSpares(voters, spares));
     }
 

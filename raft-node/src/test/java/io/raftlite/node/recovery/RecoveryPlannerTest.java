@@ -264,6 +264,24 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void a_recovered_group_gets_its_next_voter_in_another_zone() {
+        for (String node : nodes("BCDE")) {
+            catalog.nodes()
+                    .put(
+                            node,
+                            new CatalogCommand.Register(node, node, new TreeSet<>(Set.of("store")))
+                                    .inZone(node.equals("E") ? "far" : "near"));
+            new Disk(node, "ABCDE").with(disk -> disk.group = Catalog.NAME).endsAt(7);
+        }
+        list("id", "AB", 2);
+        new Disk("B", "AB").endsAt(7);
+
+        assertThat(plan("A").order().spares())
+                .extracting(spare -> spare.id().value())
+                .containsExactly("E");
+    }
+
+    @Test
     void a_plan_whose_survivors_have_not_recorded_each_other_is_replaced() {
         List.of("C", "D").forEach(node -> new Disk(node, "ABCD").endsAt(7));
         GroupDecision first = plan("AB");
