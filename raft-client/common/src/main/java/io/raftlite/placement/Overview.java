@@ -2,6 +2,7 @@ package io.raftlite.placement;
 
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.GroupsResponse.GroupDetails;
 import io.raftlite.protocol.GroupsResponse.NodeDetails;
@@ -63,7 +64,7 @@ public final class Overview {
         return list.groups().stream()
                 .sorted(Comparator.comparing(copy -> !copy.name().equals(OverviewResponse.CATALOG)))
                 .flatMap(copy -> copy.members().stream()
-                        .filter(member -> copy.url().equals(member.url() + "/groups/" + copy.name())))
+                        .filter(member -> copy.url().equals(member.url() + GroupPath.prefix(copy.name()))))
                 .map(GroupNode::id)
                 .findFirst()
                 .orElse(list.id());
@@ -136,8 +137,7 @@ public final class Overview {
         NodeDetails details = reported.orElse(UNKNOWN);
         return new Node(
                 node.id(),
-                // The name of a member ends with its group.
-                list.map(GroupsResponse::name).orElseGet(() -> node.name().replaceFirst("(?<!/)/[a-z0-9_-]+$", "")),
+                list.map(GroupsResponse::name).orElseGet(() -> GroupPath.nodeOf(node.name())),
                 node.url(),
                 reported.isPresent() ? details.zone() : node.zone(),
                 /* up= */ list.isPresent(),

@@ -16,6 +16,7 @@ import io.raftlite.common.Durations;
 import io.raftlite.placement.Overview;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
@@ -274,11 +275,11 @@ public record GroupRequests(AdminRequests cluster) {
     }
 
     private static List<Node> nodes(List<GroupNode> nodes) {
-        // The name of a member ends with its group.
         return nodes.stream()
-                .flatMap(node -> Endpoint.member(node.url())
-                        .map(url -> new Node(node.id(), node.name().replaceFirst("(?<!/)/[a-z0-9_-]+$", ""), url))
-                        .stream())
+                .flatMap(
+                        node -> Endpoint.member(node.url())
+                                .map(url -> new Node(node.id(), GroupPath.nodeOf(node.name()), url))
+                                .stream())
                 .toList();
     }
 

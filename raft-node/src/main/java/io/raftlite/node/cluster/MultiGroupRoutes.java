@@ -38,6 +38,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.OverviewResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -56,8 +57,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The routes of a port with several groups that concern all of them: which there are, their health, and their metrics. */
@@ -69,8 +68,6 @@ public final class MultiGroupRoutes implements ResponseContext {
     private static final String LEFTOVERS = "/api/v1/leftovers/";
     private static final String TRASH = "/api/v1/trash/";
     private static final String SEVERAL = "there are several groups on this port";
-    private static final Pattern GROUP = Pattern.compile("/groups/([^/]+)(/.*)?");
-    private static final Pattern OF_MEMBERS = Pattern.compile("(?:/groups/[^/]*)?/raft/.*");
 
     private final NodeConfig config;
     private final Supplier<Map<String, RunningGroup>> groups;
@@ -152,10 +149,8 @@ public final class MultiGroupRoutes implements ResponseContext {
         };
         ClientFilters filters = new ClientFilters(config, security, () -> routes, this);
         BatchConnection.Routes batches = (opening, target) -> {
-            Matcher named = GROUP.matcher(target);
-            return named.matches() && named.group(2) != null
-                    ? handlers.apply(named.group(1)).flatMap(group -> group.batchRoute(opening, named.group(2)))
-                    : Optional.empty();
+            return GroupPath.of(target).filter(GroupPath::isWithinGroup).flatMap(named -> handlers.apply(named.group())
+                    .flatMap(group -> group.batchRoute(opening, named.rest())));
         };
         HttpHandler forwarding = security.forwarder().before(pages, locator::allNodes, memory, this);
         // The application may mount these routes at another path too, so they authenticate by themselves.
@@ -170,38 +165,43 @@ public final class MultiGroupRoutes implements ResponseContext {
                 return;
             }
             Dashboard.listsGroups(exchange);
-            boolean isOfMember = OF_MEMBERS.matcher(exchange.getRelativePath()).matches();
+            boolean isOfMember = isOfMember(exchange);
             (isOfMember ? members : clients).handleRequest(exchange);
         };
     }
 
+    private static boolean isOfMember(HttpServerExchange exchange) {
+        return GroupPath.withoutGroup(exchange.getRelativePath()).startsWith("/raft/");
+    }
+
     private void noRoute(HttpServerExchange exchange) {
-        Matcher named = GROUP.matcher(RequestPath.of(exchange));
+        Optional<GroupPath> named = GroupPath.of(RequestPath.of(exchange));
+        String group = named.map(GroupPath::group).orElse("");
         if (isJoining(exchange)) {
             // Release 1.0 shows the response only if it is not a JSON object.
             byte[] text = ('"' + SEVERAL + ", so a node without groups cannot join\"").getBytes(StandardCharsets.UTF_8);
             ResponseWriter.send(
                     exchange,
                     new ApiResponse(StatusCodes.BAD_REQUEST, ApiResponse.JSON, Map.of(), ByteBuffer.wrap(text)));
-        } else if (!named.matches()) {
+        } else if (group.isEmpty()) {
             ResponseWriter.send(
                     exchange, Problem.GROUP_REQUIRED.response(SEVERAL + ": name one, as in --group orders", this));
-        } else if (named.group(2) == null && groups.get().containsKey(named.group(1))) {
+        } else if (named.orElseThrow().rest().isEmpty() && groups.get().containsKey(group)) {
             // The page of a group refers to files beside it, so its address needs the slash. A longer path gets here if
             // the group has started a moment ago; with another slash it would name another key.
             String query = exchange.getQueryString();
             exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT);
-            exchange.getResponseHeaders().put(Headers.LOCATION, named.group() + (query.isEmpty() ? "/" : "/?" + query));
+            exchange.getResponseHeaders()
+                    .put(Headers.LOCATION, GroupPath.prefix(group) + (query.isEmpty() ? "/" : "/?" + query));
             exchange.endExchange();
-        } else if (OF_MEMBERS.matcher(exchange.getRelativePath()).matches() || !Addresses.isGroup(named.group(1))) {
+        } else if (isOfMember(exchange) || !Addresses.isGroup(group)) {
             // A request of a member has shown no token, so it does not get the addresses of the nodes.
-            ResponseWriter.send(exchange, Problem.NO_GROUP.response(GroupLocator.notStarted(named.group(1)), this));
+            ResponseWriter.send(exchange, Problem.NO_GROUP.response(GroupLocator.notStarted(group), this));
         } else {
             exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
-                var unused = locator.missing(named.group(1), this)
+                var unused = locator.missing(group, this)
                         .thenAcceptAsync(
-                                refusal ->
-                                        RequestForwarder.toGroup(exchange, locator.otherHosts(named.group(1)), refusal),
+                                refusal -> RequestForwarder.toGroup(exchange, locator.otherHosts(group), refusal),
                                 exchange.getIoThread());
             });
         }

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.http.codec.UriInterner;
+import io.raftlite.protocol.GroupPath;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URI;
@@ -17,7 +18,6 @@ import java.util.regex.Pattern;
  */
 public final class Addresses {
     private static final Pattern GROUP = Pattern.compile("(.+)/groups/([^/]*)/?");
-    private static final Pattern GROUP_NAME = Pattern.compile("[a-z0-9_-]{1,64}");
     private static final String HTTP = "http";
     private static final String HTTPS = "https";
     private static final int HTTP_PORT = 80;
@@ -107,7 +107,7 @@ public final class Addresses {
      */
     public static URI inGroup(URI node, String group) {
         requireGroup(group);
-        return UriInterner.intern(URI.create(node + "/groups/" + group));
+        return UriInterner.intern(URI.create(node + GroupPath.prefix(group)));
     }
 
     /** Throws an {@link IllegalArgumentException} if no group can have this name. */
@@ -120,7 +120,7 @@ public final class Addresses {
 
     /** Returns whether a group can have this name. */
     public static boolean isGroup(String name) {
-        return GROUP_NAME.matcher(name).matches();
+        return GroupPath.isName(name);
     }
 
     /** Returns the name of the group that is served at an address; empty if it is the only cluster there. */

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpContinue;
 import io.undertow.util.HeaderMap;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import okhttp3.Call;
 import okhttp3.HttpUrl;
 import okhttp3.MediaType;
@@ -62,7 +62,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int PART_BYTES = 8 << 10;
-    private static final Pattern LONG_POLLS = Pattern.compile("(/groups/[^/]+)?/api/v1/(machine/read|watch)");
+    private static final Set<String> LONG_POLLS = Set.of("/api/v1/machine/read", "/api/v1/watch");
 
     private final HttpServerExchange exchange;
     private final String hops;
@@ -150,7 +150,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     /** Returns whether a request is a query or a watch. Neither changes anything, even if it has a body. */
     private static boolean isQuery(Request request) {
-        return LONG_POLLS.matcher(request.url().encodedPath()).matches();
+        return LONG_POLLS.contains(GroupPath.withoutGroup(request.url().encodedPath()));
     }
 
     /** Cancels a long poll whose client has left, so that it holds neither a thread here nor a waiter at the target. */

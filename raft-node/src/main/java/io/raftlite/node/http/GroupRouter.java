@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.util.Optional;
@@ -7,8 +8,6 @@ import java.util.function.Function;
 
 /** Passes each request to the group that its path names: {@code /groups/NAME/x} is {@code /x} there. */
 public final class GroupRouter implements HttpHandler {
-    private static final String PREFIX = "/groups/";
-
     private final Function<String, Optional<HttpHandler>> groups;
     private final HttpHandler next;
 
@@ -25,13 +24,13 @@ public final class GroupRouter implements HttpHandler {
     public void handleRequest(HttpServerExchange exchange) throws Exception {
         CrossSiteFilter.protect(exchange);
         String path = RequestPath.of(exchange);
-        String rest = path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : "";
-        int slash = rest.indexOf('/');
-        Optional<HttpHandler> handler = slash < 0 ? Optional.empty() : groups.apply(rest.substring(0, slash));
+        Optional<GroupPath> named =
+                GroupPath.of(path).filter(within -> !within.rest().isEmpty());
+        Optional<HttpHandler> handler = named.flatMap(within -> groups.apply(within.group()));
         if (handler.isEmpty()) {
             next.handleRequest(exchange);
         } else {
-            int begin = PREFIX.length() + slash;
+            int begin = path.length() - named.orElseThrow().rest().length();
             String decoded = exchange.getRelativePath().substring(begin);
             exchange.setRequestURI(path.substring(begin));
             exchange.setRequestPath(decoded);

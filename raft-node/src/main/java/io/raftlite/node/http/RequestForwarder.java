@@ -6,6 +6,7 @@ import io.raftlite.http.Security;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
@@ -59,7 +60,6 @@ public final class RequestForwarder implements AutoCloseable {
     private static final String LEADER_HOP = "leader";
 
     private static final Pattern NAMED = Pattern.compile(PREFIX + "([^/]+)(/.*)");
-    private static final Pattern IN_GROUP = Pattern.compile("(/groups/[a-z0-9_-]+)(/.*)");
 
     /** The paths for clients. A forwarded request has this node's certificate, so it must never reach a path for members. */
     private static final Pattern OF_CLIENTS =
@@ -167,13 +167,13 @@ public final class RequestForwarder implements AutoCloseable {
         boolean isClient = exchange.getRequestHeaders().contains(Headers.ACCEPT);
         Optional<String> path =
                 checked(sent, OF_GROUP).or(() -> isClient ? checked(sent, OF_MEMBERSHIP) : Optional.empty());
-        Matcher group = IN_GROUP.matcher(path.orElse(""));
-        if (entry == null || !group.matches() || !hops(exchange).isEmpty()) {
+        Optional<GroupPath> group = path.flatMap(GroupPath::of).filter(GroupPath::isWithinGroup);
+        if (entry == null || group.isEmpty() || !hops(exchange).isEmpty()) {
             ResponseWriter.send(exchange, refusal);
             return;
         }
         List<Target> targets = ports.stream()
-                .map(port -> target(port + group.group(1), port + group.group(), exchange))
+                .map(port -> target(port + GroupPath.prefix(group.get().group()), port + path.orElseThrow(), exchange))
                 .toList();
         entry.forwarder.forward(exchange, entry, targets, LEADER_HOP, () -> refusal);
     }
@@ -208,14 +208,14 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** Returns a path, with or without a group, as the target reads it; empty unless it is allowed. */
     private static Optional<String> checked(String path, Pattern allowed) {
-        Matcher inGroup = IN_GROUP.matcher(path);
-        boolean hasGroup = inGroup.matches();
-        String sent = hasGroup ? inGroup.group(2) : path;
+        Optional<GroupPath> inGroup = GroupPath.of(path).filter(GroupPath::isWithinGroup);
+        String sent = inGroup.map(GroupPath::rest).orElse(path);
         // Without its slash, a lease that lacks its id would be a request for all leases.
         String normalized = RequestPath.normalize(sent).replace("\\", "%5C");
         String rest = normalized.equals("/api/v1/leases") && sent.endsWith("/") ? normalized + "/" : normalized;
         return allowed.matcher(rest).matches() && !DOTS.matcher(rest).find() && !rest.contains("#")
-                ? Optional.of((hasGroup ? inGroup.group(1) : "") + rest)
+                ? Optional.of(
+                        inGroup.map(within -> GroupPath.prefix(within.group())).orElse("") + rest)
                 : Optional.empty();
     }
 

@@ -12,6 +12,7 @@ import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallContext;
 import io.raftlite.node.calls.CallRequest;
 import io.raftlite.node.calls.Calls;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
@@ -92,7 +93,7 @@ final class RoutingContext implements CallContext {
     List<Target> targets() {
         List<Target> targets = new ArrayList<>();
         for (String port : host.directory().otherHosts(group)) {
-            targets.add(new RemoteTarget(host.client(), port + "/groups/" + group));
+            targets.add(new RemoteTarget(host.client(), port + GroupPath.prefix(group)));
         }
         synchronized (failed) {
             failed.retainAll(targets);
