@@ -63,7 +63,8 @@ class OneAddressTest {
             environment.put("RAFT_ONLY_ENDPOINTS", "true");
             run("groups move orders B A");
             run("groups delete orders --yes");
-            run("groups purge orders --yes");
+            // B may not yet have noticed that it was moved away.
+            await().atMost(RunningProcess.LIMIT).untilAsserted(() -> run("groups purge orders --yes"));
             run("doctor");
             assertThat(exit("recover --lost C").text()).contains("responds");
             recover(cluster);
