@@ -62,7 +62,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int PART_BYTES = 8 << 10;
-    private static final Set<String> LONG_POLLS = Set.of("/api/v1/machine/read", "/api/v1/watch");
+    private static final Set<String> LONG_POLLS = Set.of(RequestForwarder.QUERY, "/api/v1/watch");
 
     private final HttpServerExchange exchange;
     private final String hops;

@@ -59,6 +59,8 @@ public final class RequestForwarder implements AutoCloseable {
     private static final String NO_HOP = "false";
     private static final String LEADER_HOP = "leader";
 
+    static final String QUERY = "/api/v1/machine/read";
+
     private static final Pattern NAMED = Pattern.compile(PREFIX + "([^/]+)(/.*)");
 
     /** The paths for clients. A forwarded request has this node's certificate, so it must never reach a path for members. */
@@ -275,8 +277,7 @@ public final class RequestForwarder implements AutoCloseable {
     }
 
     private static boolean isBlockingQuery(HttpUrl url) {
-        return url.encodedPath().endsWith("/api/v1/machine/read")
-                && url.queryParameter(Parameter.INDEX.toString()) != null;
+        return url.encodedPath().endsWith(QUERY) && url.queryParameter(Parameter.INDEX.toString()) != null;
     }
 
     /** Returns whether a group runs, or a port responds at all: a node that has halted still reports why. */

@@ -127,7 +127,7 @@ public final class RecoveryFollowUp {
         Survey survey = Survey.of(node.report(), peers, background);
         Set<String> unseen = new TreeSet<>(staged.unseen());
         unseen.removeIf(survey::hasReport);
-        if (!unseen.stream().allMatch(survey::isOfEarlierRelease)) {
+        if (!unseen.isEmpty()) {
             warn("start the other survivors " + unseen);
             return;
         }

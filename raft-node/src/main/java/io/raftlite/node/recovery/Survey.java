@@ -128,7 +128,7 @@ public final class Survey {
     }
 
     /** Returns whether a node runs a release without the routes of a recovery. A node with groups asks for a group instead. */
-    public boolean isOfEarlierRelease(String node) {
+    private boolean isOfEarlierRelease(String node) {
         PeerApiClient.RefusedException refusal = refusals.get(node);
         return refusal != null && (refusal.status() == 404 || refusal.status() == 400);
     }

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import okhttp3.Request;
 
 /**
- * The member of a group at another node. It is called through the routes for clients, which nodes of release 1.2 have too.
+ * The member of a group at another node. It is called through the routes for clients.
  *
  * @param address that of the group at its node
  */
@@ -93,7 +93,7 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
         return ConditionWait.canceling(poll, poll.thenApply(this::applied));
     }
 
-    /** A node of release 1.2 lacks the route, and the first version is always safe. */
+    /** A group with routes of its own, such as the store, lacks this one. The first version is always safe. */
     @Override
     public CompletableFuture<Integer> commonVersion() {
         return client.get()
