@@ -54,8 +54,7 @@ enum ClassDataArchive {
     private static void make(Path directory) throws IOException, InterruptedException {
         String dump = "-XX:ArchiveClassesAtExit=";
         try (RealCluster cluster = new RealCluster(directory, 2)) {
-            // A node with an explicit version starts without the archive.
-            cluster.names().forEach(name -> cluster.version(name, RealCluster::nodeJar));
+            cluster.withoutArchive();
             cluster.runOn("A", new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + NODE)));
             cluster.startAll();
             cluster.awaitLeader();

@@ -52,6 +52,7 @@ final class RealCluster implements AutoCloseable {
     private final TreeMap<String, String> joined = new TreeMap<>();
     private final TreeMap<String, String> advertised = new TreeMap<>();
     private boolean hasIds;
+    private boolean usesArchive = true;
     private String heap = HEAP;
     private final TreeMap<String, Supplier<Path>> versions = new TreeMap<>();
 
@@ -77,6 +78,11 @@ final class RealCluster implements AutoCloseable {
     /** Runs a node from the jar that {@code nodeJar} returns, from its next start on. */
     void version(String name, Supplier<Path> nodeJar) {
         versions.put(name, nodeJar);
+    }
+
+    /** Starts the nodes without the {@link ClassDataArchive}. */
+    void withoutArchive() {
+        usesArchive = false;
     }
 
     /** Sets the options with which nodes are started from now on. */
@@ -210,11 +216,12 @@ final class RealCluster implements AutoCloseable {
     /** Starts a node with the same line as the first time, unless {@link #options} were given since. */
     RunningProcess start(String name) {
         List<String> command = new ArrayList<>(host(name).commandPrefix());
-        Supplier<Path> version = versions.get(name);
-        command.addAll(
-                version == null
-                        ? nodeCommand()
-                        : List.of(java(), C1_ONLY, HEAP, "-jar", version.get().toString()));
+        Path jar = versions.getOrDefault(name, RealCluster::nodeJar).get();
+        if (!jar.equals(nodeJar())) {
+            command.addAll(quickJava(HEAP, "-jar", jar.toString()));
+        } else {
+            command.addAll(usesArchive ? nodeCommand() : List.of(java(), C1_ONLY, HEAP, "-jar", jar.toString()));
+        }
         command.replaceAll(option -> option.equals(HEAP) ? heap : option);
         command.addAll(List.of("--id", name, "--port", String.valueOf(ports.get(name))));
         String peers = names().stream()
