@@ -158,6 +158,11 @@ class PlacingGroupsTest {
 
         assertThat(nodesOf("near")).containsExactly("A", "C");
         assertThat(nodesOf("single")).containsExactly("B");
+        assertThatThrownBy(() -> admin.onlyAt(1).removeNode("B", WAIT, step -> {}))
+                .isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> admin.replaceNode("B", "D", URI.create(members.get("B") + "/"), WAIT, step -> {}))
+                .hasMessageContaining("B has the address");
+        assertThat(nodesOf("single")).containsExactly("B");
         assertThat(admin.removeNode("B", WAIT, step -> {})).containsExactly(Groups.CATALOG, "single");
         assertThatThrownBy(() -> admin.removeNode("X", WAIT, step -> {}))
                 .isInstanceOfSatisfying(
