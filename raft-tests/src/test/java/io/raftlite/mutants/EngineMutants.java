@@ -37,8 +37,8 @@ final class EngineMutants {
                 inEngine(
                         "a group starts without its records in the shared log",
                         "node/storage/GroupsDirectory.java",
-                        "} else if (found.get().equals(marker)) {\n                checkpoint(group);",
-                        "} else if (found.get().equals(marker)) {",
+                        "checkpoint(group);\n            if (found.isEmpty()) {",
+                        "if (found.isEmpty()) {",
                         "durability"),
                 inEngine(
                         "a failed fsync halts only its own group",
