@@ -95,7 +95,7 @@ class GroupsGuideTest {
         run(remove, Optional.empty());
         RunningProcess again = client(remove);
         assertThat(again.awaitExit(Duration.ofSeconds(60))).isEqualTo(5);
-        assertThat(again.text()).isEqualTo("C is no member of any group; nothing was done");
+        assertThat(again.text()).startsWith("error: C is no member of any group; nothing was done");
     }
 
     @Test
