@@ -215,7 +215,10 @@ final class LifecycleBackups {
     }
 
     private boolean createFrom(BackupFile chosen) {
-        BackupFile file = firstStates.computeIfAbsent(chosen.name, none -> chosen);
+        if (!firstStates.containsKey(chosen.name)) {
+            firstStates.put(chosen.name, random.happens(0.7) ? afterWriteWithKey(chosen) : chosen);
+        }
+        BackupFile file = firstStates.get(chosen.name);
         boolean isDone = run.hasFaults()
                 && run.operator().client().delete(file.name)
                 && run.operator().client().create(file.name, file.bytes);
@@ -232,6 +235,17 @@ final class LifecycleBackups {
         created.ifPresent(workload::use);
         run.threads().sleep(SECOND);
         return isDone;
+    }
+
+    /** Returns a new backup of the same name, or else the given one. By chance alone, few backups have a key to inherit. */
+    private BackupFile afterWriteWithKey(BackupFile earlier) {
+        Optional<GroupCopy> leader = leaderOf(earlier.name);
+        if (leader.isEmpty() || !run.hasFaults()) {
+            return earlier;
+        }
+        workload.writeWithKey(leader.get());
+        run.threads().sleep(SECOND / 10);
+        return leader.get().runs() && backUp(leader.get()).isOk() ? files.get(files.size() - 1) : earlier;
     }
 
     private Optional<GroupCopy> leaderOf(String name) {

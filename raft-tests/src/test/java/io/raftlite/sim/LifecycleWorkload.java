@@ -91,8 +91,20 @@ final class LifecycleWorkload {
             return;
         }
         long number = ++written;
-        Write write =
-                new Write(number, hasKey ? new Origin.Keyed("k" + number) : new Origin.InSession(session, number, 0));
+        sendRepeatable(
+                copy,
+                new Write(number, hasKey ? new Origin.Keyed("k" + number) : new Origin.InSession(session, number, 0)));
+    }
+
+    /** Sends a new write with an idempotency key. */
+    void writeWithKey(GroupCopy copy) {
+        if (isInFirstLog(copy)) {
+            long number = ++written;
+            sendRepeatable(copy, new Write(number, new Origin.Keyed("k" + number)));
+        }
+    }
+
+    private void sendRepeatable(GroupCopy copy, Write write) {
         List<Write> recent = repeatable.computeIfAbsent(copy.group, none -> new ArrayList<>());
         recent.add(write);
         if (recent.size() > RECENT_WRITES) {
