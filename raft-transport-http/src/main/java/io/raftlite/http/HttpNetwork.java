@@ -10,6 +10,7 @@ import io.raftlite.http.socket.PeerRequests;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -92,6 +93,11 @@ final class HttpNetwork implements Network, AutoCloseable {
     @Override
     public void execute(Runnable task) {
         threads.execute(task);
+    }
+
+    @Override
+    public void resolve(String host) {
+        PlainHttp.DNS.refresh(host.toLowerCase(Locale.ROOT));
     }
 
     @Override

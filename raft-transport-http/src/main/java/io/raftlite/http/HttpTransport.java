@@ -174,6 +174,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
             self.changed();
             if (isClosed) {
                 now.values().forEach(peer -> peer.sender().close());
+            } else {
+                links.names()
+                        .set(
+                                this,
+                                members.values().stream().map(Peering::address).toList());
             }
         }
     }
@@ -437,6 +442,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
         }
         synchronized (membership) {
             peers.values().forEach(peer -> peer.sender().close());
+            links.names().set(this, List.of());
         }
         SnapshotHandler handler = snapshots;
         if (handler != null) {

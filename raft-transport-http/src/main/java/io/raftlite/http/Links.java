@@ -41,6 +41,7 @@ public final class Links implements AutoCloseable {
     private final Timeouts timeouts;
     private final HttpNetwork httpNetwork;
     private final Network network;
+    private final MemberNames names;
     private final PortProbes probes;
     private final CallLimiter callLimiter = new CallLimiter();
     private final PeerBudgets budgets;
@@ -84,6 +85,7 @@ public final class Links implements AutoCloseable {
         this.timeouts = new Timeouts(electionTimeout);
         this.httpNetwork = new HttpNetwork(name, timeouts, security);
         this.network = network.apply(httpNetwork);
+        this.names = new MemberNames(this.network);
         this.probes = new PortProbes(this.network, electionTimeout);
         this.outbound = new OutboundLinks(this.network, timeouts, budgets.waitingBytes());
         this.inbound = new InboundLinks(this.network, timeouts);
@@ -144,6 +146,10 @@ public final class Links implements AutoCloseable {
 
     HttpNetwork httpNetwork() {
         return httpNetwork;
+    }
+
+    MemberNames names() {
+        return names;
     }
 
     Network network() {

@@ -5,6 +5,7 @@ import io.raftlite.common.ShortCacheDns;
 import java.io.IOException;
 import java.net.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -36,6 +37,12 @@ public final class PlainHttp {
      */
     private static final int IDLE_MILLIS = 500;
 
+    /** All clients share the addresses: a follower may first forward a request to a node when DNS is down already. */
+    static final LastGoodDns DNS = new LastGoodDns(
+            new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup,
+            lookup -> daemons("raft-dns").newThread(lookup).start(),
+            Duration.ofMillis(200));
+
     private PlainHttp() {}
 
     /**
@@ -48,7 +55,7 @@ public final class PlainHttp {
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
+                .dns(DNS)
                 .addNetworkInterceptor(PlainHttp::withoutDelay)
                 .connectionPool(pool(MAX_IDLE))
                 .followRedirects(false);

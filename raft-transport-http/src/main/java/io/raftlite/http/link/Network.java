@@ -62,6 +62,9 @@ public interface Network {
     /** Runs a task that may block, on another thread; throws if no thread is available. */
     void execute(Runnable task);
 
+    /** Starts to resolve a host name, so that its address is known if DNS fails later. Never throws. */
+    default void resolve(String host) {}
+
     /** Starts to open a link to the node at {@code http://HOST:PORT}. The listener is called only later. */
     Outgoing connect(URI node, Lane lane, Listener listener);
 
