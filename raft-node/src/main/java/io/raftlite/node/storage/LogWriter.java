@@ -5,6 +5,7 @@ import io.raftlite.Ready;
 import io.raftlite.node.storage.SpareFiles.Spare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -185,15 +186,30 @@ final class LogWriter implements AutoCloseable {
     private void roll(long recordBytes) throws IOException {
         sync();
         writeBack();
-        Spare spare = spares.take(SegmentHeader.BYTES + recordBytes);
+        SegmentHeader before = current.header();
+        SegmentHeader header = new SegmentHeader(before.number() + 1, before.logId(), endPosition);
+        for (int deleted = 0; !tryRoll(spares.take(SegmentHeader.BYTES + recordBytes), header); deleted++) {
+            if (deleted == SpareFiles.MAX_WAITING) {
+                throw new StorageException("another program keeps deleting the files wal-*.tmp; stop that program");
+            }
+        }
+    }
+
+    /** Makes a spare file the current segment. Returns false if it is gone: cleaners delete files that end with {@code .tmp}. */
+    private boolean tryRoll(Spare spare, SegmentHeader header) throws IOException {
         isRolling = true;
         try {
-            ByteBuffer end = ByteBuffer.allocate(WalFormat.HEADER_BYTES);
-            WalFormat.encodeEnd(endPosition, durablePosition, end);
-            spare.file().write(SegmentHeader.BYTES, end.flip());
-            SegmentHeader before = current.header();
-            Segment next = create(disk, spare, new SegmentHeader(before.number() + 1, before.logId(), endPosition));
-            before.markNext(current.file());
+            Segment next;
+            try {
+                ByteBuffer end = ByteBuffer.allocate(WalFormat.HEADER_BYTES);
+                WalFormat.encodeEnd(endPosition, durablePosition, end);
+                spare.file().write(SegmentHeader.BYTES, end.flip());
+                next = create(disk, spare, header);
+            } catch (NoSuchFileException deleted) {
+                spare.file().close();
+                return false;
+            }
+            current.header().markNext(current.file());
             current = next;
         } catch (DiskFullException full) {
             // The next attempt uses another file, and replaces this one if it has its name already.
@@ -203,6 +219,7 @@ final class LogWriter implements AutoCloseable {
         }
         add(current);
         isRolling = false;
+        return true;
     }
 
     /**

@@ -24,6 +24,9 @@ final class SpareFiles implements AutoCloseable {
     /** A log of 64 MiB, the default size at which a snapshot replaces it, fills four segments and begins a fifth. */
     private static final int MAX_USED = 5;
 
+    /** How many files may wait to be taken: the used ones, and a new one. */
+    static final int MAX_WAITING = MAX_USED + 1;
+
     /** A file with a temporary name, for the next segment. */
     record Spare(String name, Disk.File file) {}
 

@@ -20,12 +20,14 @@ import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -357,6 +359,39 @@ class DataDirectoryTest {
         Path file = Files.createFile(temporary.resolve("file"));
 
         assertThatThrownBy(() -> open(file, BIRTH)).hasMessageContaining("not a directory");
+    }
+
+    @Test
+    void the_log_goes_on_after_a_cleaner_has_deleted_its_spare_files() throws Exception {
+        int last = 400;
+        try (DataDirectory data = DataDirectory.open(temporary, BIRTH, "A", 1 << 20, 4_096, null)) {
+            LogWriter writer = data.log().recovery().writer();
+            for (int index = 1; index <= last; index++) {
+                writer.append(persist(index));
+                if (index == last / 2) {
+                    writer.sync();
+                    writer.compact(index);
+                    assertThat(deleteAll("*.tmp")).anyMatch(name -> name.startsWith("wal-used-"));
+                }
+            }
+            writer.sync();
+
+            assertThat(writer.load(last / 2 + 1, Long.MAX_VALUE))
+                    .hasSize(last / 2)
+                    .endsWith(entry(last));
+        }
+    }
+
+    /** Returns the names of the deleted files. */
+    private List<String> deleteAll(String glob) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(temporary, glob)) {
+            for (Path file : files) {
+                Files.delete(file);
+                names.add(file.getFileName().toString());
+            }
+        }
+        return names;
     }
 
     private static DataDirectory open(Path path, Birth birth) throws StorageException {
