@@ -180,6 +180,7 @@ final class LogWorker {
     private void fsync() throws IOException {
         if (durable < written) {
             writer.sync();
+            writer.requireFiles();
             durable = written;
             if (full) {
                 clearFull();

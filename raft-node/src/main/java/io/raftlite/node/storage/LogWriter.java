@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class LogWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int FIRST_BUFFER_BYTES = 4 << 10;
+    private static final long FILE_CHECK_NANOS = 5_000_000_000L;
     private static final ByteBuffer NO_BUFFER = ByteBuffer.allocate(0);
     private static final CompletableFuture<Boolean> NOT_COPIED = CompletableFuture.completedFuture(false);
 
@@ -65,6 +66,7 @@ final class LogWriter implements AutoCloseable {
     private @Nullable CompletableFuture<Boolean> copied;
 
     private long fsyncNanos;
+    private long nextFileCheckNanos = System.nanoTime();
     private long endPosition;
     private long writtenPosition;
     private long durablePosition;
@@ -337,6 +339,29 @@ final class LogWriter implements AutoCloseable {
             writtenPosition = endPosition;
             durablePosition = endPosition;
             unsynced.clear();
+        }
+    }
+
+    /**
+     * Throws if the identity or a segment was deleted; checks at most every {@link #FILE_CHECK_NANOS}. Writes to a deleted file
+     * that is still open succeed, so without this the node would acknowledge entries and votes that no restart finds.
+     */
+    void requireFiles() throws IOException {
+        long now = System.nanoTime();
+        if (now - nextFileCheckNanos >= 0) {
+            requireFile(IdentityFile.NAME);
+            for (Segment segment : segments) {
+                requireFile(segment.fileName());
+            }
+            nextFileCheckNanos = now + FILE_CHECK_NANOS;
+        }
+    }
+
+    private void requireFile(String name) throws IOException {
+        try {
+            var unused = disk.writtenAt(name);
+        } catch (NoSuchFileException gone) {
+            throw new StorageException(gone.getFile() + " was deleted or moved while the node ran", gone);
         }
     }
 

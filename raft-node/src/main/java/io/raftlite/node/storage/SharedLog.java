@@ -237,6 +237,7 @@ final class SharedLog {
             return tryUnlessFull(() -> {
                 append(writes);
                 writer.sync();
+                writer.requireFiles();
                 durable = new Checkpoint(writer.index().lastIndex(), writer.durablePosition());
             });
         }

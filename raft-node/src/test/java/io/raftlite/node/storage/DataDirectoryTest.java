@@ -30,12 +30,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On the real file system. */
 class DataDirectoryTest {
@@ -382,6 +385,21 @@ class DataDirectoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "identity", "wal-0*"})
+    void a_log_acknowledges_nothing_after_its_files_are_deleted(String glob) throws Exception {
+        try (DataDirectory data = open(temporary, BIRTH)) {
+            Facts facts = new Facts();
+            data.log().start(facts);
+            assertThat(deleteAll(glob)).isNotEmpty();
+
+            data.log().persist(persist(1));
+
+            assertThat(facts.failure.get(60, TimeUnit.SECONDS)).hasMessageContaining("was deleted or moved");
+            assertThat(facts.sequences).isEmpty();
+        }
+    }
+
     /** Returns the names of the deleted files. */
     private List<String> deleteAll(String glob) throws IOException {
         List<String> names = new ArrayList<>();
@@ -409,6 +427,7 @@ class DataDirectoryTest {
     private static final class Facts implements Storage.Listener {
         private final LinkedBlockingQueue<Long> sequences = new LinkedBlockingQueue<>();
         private final LinkedBlockingQueue<List<Entry>> loads = new LinkedBlockingQueue<>();
+        private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
         private long awaitPersisted(long sequence) throws InterruptedException {
             long seen = 0;
@@ -426,7 +445,7 @@ class DataDirectoryTest {
 
         @Override
         public void persistFailed(long sequence, Throwable cause) {
-            throw new AssertionError(cause);
+            failure.complete(cause);
         }
 
         @Override

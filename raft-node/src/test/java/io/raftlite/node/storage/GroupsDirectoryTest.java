@@ -267,6 +267,24 @@ class GroupsDirectoryTest {
         }
     }
 
+    @Test
+    void a_group_acknowledges_nothing_after_the_shared_log_is_deleted() throws Exception {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+            DataDirectory group = orders(node);
+            Durable durable = new Durable();
+            group.log().start(durable);
+            FileTree.delete(root.resolve(SharedLog.NAME));
+
+            group.log().persist(FIRST);
+
+            assertThat(durable.sequence)
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withStackTraceContaining("was deleted or moved");
+            assertThatThrownBy(group::close).hasMessageContaining("the node has halted");
+        }
+    }
+
     private static DataDirectory saving(GroupsDirectory node, String name, Snapshot content) throws IOException {
         DataDirectory group = node.open(name, BIRTH, "A", task -> new Thread(task).start());
         group.log().start(new Durable());
