@@ -3,12 +3,14 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.ports.FreePorts;
+import io.undertow.Undertow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** However a node ends, it leaves nothing running. */
 class NodeEndTest {
@@ -110,8 +114,9 @@ class NodeEndTest {
         assertThat(threads()).isEmpty();
     }
 
-    @Test
-    void a_web_page_that_hangs_does_not_keep_the_node_from_closing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_web_page_that_hangs_does_not_keep_the_node_from_closing(boolean isInterrupted) throws Exception {
         URI address = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config = NodeConfig.builder("sums", "ending", Map.of("ending", address))
                 .data(data)
@@ -128,10 +133,24 @@ class NodeEndTest {
                 .sendAsync(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.discarding());
         assertThat(isAsked.await(60, TimeUnit.SECONDS)).isTrue();
 
-        node.close();
+        Thread closing = new Thread(node::close);
+        closing.start();
+        if (isInterrupted) {
+            interruptWhileServerStops(closing);
+        }
+        closing.join(60_000);
 
         assertThat(threads()).isEmpty();
         RaftNode.start(config(), new Sum()).close();
+    }
+
+    private static void interruptWhileServerStops(Thread closing) throws InterruptedException {
+        while (closing.isAlive()
+                && Arrays.stream(closing.getStackTrace())
+                        .noneMatch(frame -> frame.getClassName().equals(Undertow.class.getName()))) {
+            closing.join(10);
+        }
+        closing.interrupt();
     }
 
     @Test

@@ -465,12 +465,17 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         memory.close();
         // Idle threads would keep a redeployed application in memory.
         List.of(workers, background, callbacks).forEach(SharedThreads::endIdle);
+        // An interrupt must not disturb closing the files.
+        boolean isInterrupted = Thread.interrupted();
         try {
             if (disk.isPresent()) {
                 disk.get().close();
             }
         } catch (IOException failure) {
             logger.warn("[DISK] the shared log of the groups could not be closed cleanly", failure);
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

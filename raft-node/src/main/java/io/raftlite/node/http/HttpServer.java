@@ -195,10 +195,17 @@ public final class HttpServer implements AutoCloseable {
         IoUtils.safeClose(port);
     }
 
-    /** Interrupts requests that do not end in time. */
+    /** Interrupts requests that do not end in time; at once if the caller is interrupted, which it then stays. */
     @Override
     public void close() {
         closePort();
-        undertow.stop();
+        try {
+            undertow.stop();
+        } catch (RuntimeException failure) {
+            if (!(failure.getCause() instanceof InterruptedException)) {
+                throw failure;
+            }
+            Thread.currentThread().interrupt();
+        }
     }
 }
