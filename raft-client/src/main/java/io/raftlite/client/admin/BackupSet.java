@@ -36,6 +36,9 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
     /** The group of a file that is neither in the directory of a group nor in a manifest. */
     public static final String NO_GROUP = "";
 
+    /** How far the clock of a node may be ahead of the one that checks its backups. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z.raft'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -47,6 +50,21 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
     public record Item(String group, Path file, BackupFile header, Instant time, boolean isScheduled) {
         BackupOrigin origin() {
             return header.origin();
+        }
+
+        /** Returns why the backup is not known to be younger than {@code maxAge}. A date in the future would hide any age. */
+        public Optional<String> ageProblem(Duration maxAge, Instant now) {
+            if (!isScheduled && origin().time().isEmpty()) {
+                // The time of the file may be that of a copy.
+                return Optional.of("it has no date, so its age is unknown; make a new backup");
+            }
+            if (time.isAfter(now.plus(MAX_CLOCK_SKEW))) {
+                return Optional.of(
+                        "it is dated " + time + ", so its age is unknown; correct the clocks, and move this file away");
+            }
+            return time.isBefore(now.minus(maxAge))
+                    ? Optional.of("it is " + age(time, now) + ", which is more than --max-age")
+                    : Optional.empty();
         }
 
         /** Returns the file, with its index, its age and its size. */
@@ -129,7 +147,8 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
         }
     }
 
-    private static Item item(String group, Path file) throws IOException {
+    /** Reads the header of one backup. */
+    public static Item item(String group, Path file) throws IOException {
         BackupFile header = BackupFile.read(file);
         Optional<Instant> scheduled = timeInName(file);
         Instant time = header.origin()

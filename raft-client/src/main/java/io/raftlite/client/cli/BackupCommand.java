@@ -16,12 +16,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -55,6 +58,12 @@ final class BackupCommand extends Subcommand {
                     "instead, check a file, or whether restore finds every group in one or more directories; this asks no node")
     private boolean verify;
 
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            description = "with --verify, also fail if a backup that restore would take is older, such as 2d")
+    private @Nullable Duration maxAge;
+
     @Override
     public Integer call() throws IOException {
         Path file = file();
@@ -64,6 +73,10 @@ final class BackupCommand extends Subcommand {
         }
         if (file.toString().isBlank()) {
             throw new UsageException("the name of the file is empty", "raft-client backup FILE");
+        }
+        if (maxAge != null && !verify) {
+            throw new UsageException(
+                    "--max-age is only for --verify; nothing was done", "raft-client backup --verify --max-age 2d DIR");
         }
         if (verify) {
             return paths.size() > 1 || Files.isDirectory(file)
@@ -111,8 +124,16 @@ final class BackupCommand extends Subcommand {
         boolean isOfAllGroups = root().group().isEmpty() && set.hasGroups();
         RestorePlan plan = RestorePlanner.plan(isOfAllGroups ? set : set.only(root().group()), BackupSet::damage);
         Instant now = Instant.now();
-        List<String> failed = plan.failedGroups();
+        List<String> failed = new ArrayList<>(plan.failedGroups());
         SortedMap<String, Failure> failures = failures(plan);
+        boolean hasBadFile = !failures.isEmpty();
+        List<String> outdated = new ArrayList<>();
+        plan.choices().forEach((group, choice) -> ageProblem(choice.item(), now).ifPresent(problem -> {
+            String file = choice.item().file().toString();
+            failed.add(group);
+            failures.putIfAbsent(group, new Failure(ExitCode.NEGATIVE_RESULT, file, problem));
+            outdated.add((group.isEmpty() ? "" : group + ": ") + "error: " + file + ": " + problem);
+        }));
         plan.choices().forEach((group, choice) -> {
             BackupSet.Item item = choice.item();
             if (context.isJson() ? !failures.containsKey(group) : !failed.contains(group)) {
@@ -131,14 +152,21 @@ final class BackupCommand extends Subcommand {
                     json(group, failure.exitCode, json(failure.file, Optional.empty(), failure.problem))));
         }
         plan.problems().forEach(problem -> problem.print(context::note, now));
+        outdated.forEach(context::note);
         if (!plan.problems().isEmpty()) {
             context.note("error: " + plan.verdict());
-        } else if (!failures.isEmpty()) {
+        } else if (hasBadFile) {
             context.note("error: restore would take another backup in place of a bad one; see what is left out");
+        } else if (!outdated.isEmpty()) {
+            context.note("hint: see whether the nodes with --backups run and can write: raft-client doctor");
         } else if (isOfAllGroups) {
             context.note(DisplayText.count(plan.choices().size(), "group") + " can be restored");
         }
         return failures.values().stream().mapToInt(Failure::exitCode).max().orElse(ExitCode.DONE);
+    }
+
+    private Optional<String> ageProblem(BackupSet.Item item, Instant now) {
+        return maxAge == null ? Optional.empty() : item.ageProblem(maxAge, now);
     }
 
     private record Failure(int exitCode, String file, String problem) {}
@@ -183,6 +211,8 @@ final class BackupCommand extends Subcommand {
         String problem = "";
         try {
             backup = Optional.of(BackupFile.verify(file));
+            problem = ageProblem(BackupSet.item(BackupSet.NO_GROUP, file), Instant.now())
+                    .orElse("");
         } catch (FileSystemException unreadable) {
             throw unreadable;
         } catch (IOException bad) {
@@ -191,8 +221,10 @@ final class BackupCommand extends Subcommand {
         if (root().isJson()) {
             out.print(json(file.toString(), backup, problem) + "\n");
         } else {
-            String verdict = backup.map(good -> "a good backup of the cluster " + good.cluster() + good.details())
-                    .orElse(problem);
+            String verdict = problem.isEmpty()
+                    ? "a good backup of the cluster " + backup.orElseThrow().cluster()
+                            + backup.orElseThrow().details()
+                    : problem;
             out.print(file + ": " + DisplayText.line(verdict) + "\n");
         }
         return problem.isEmpty() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;

@@ -7,11 +7,15 @@ import io.raftlite.client.admin.BackupFileTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code restore} and {@code backup --verify} with directories of scheduled backups. */
@@ -122,6 +126,56 @@ class RestoreDirectoryTest {
 
         backup("orders/A-c-20260303T120000Z.raft", "c log=1 index=9");
         assertThat(cli.run("backup", "--verify", directory.toString())).isZero();
+    }
+
+    private String backupAged(String file, Duration age) throws IOException {
+        return backup(file, "c log=1 index=5 time=" + Instant.now().minus(age));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"47, 0, a good backup", "73, 1, it is 3 days old", "-2, 1, its age is unknown"})
+    void max_age_applies_to_a_file_and_to_a_directory(int hours, int exitCode, String verdict) throws IOException {
+        String file = backupAged("monday.raft", Duration.ofHours(hours));
+
+        for (String path : List.of(file, directory.toString())) {
+            CliRunner one = new CliRunner(node.url());
+            assertThat(one.run("backup", "--verify", "--max-age", "2d", path)).isEqualTo(exitCode);
+            assertThat(one.out() + one.err()).contains(verdict);
+            assertThat(one.run("backup", "--verify", path)).isZero();
+        }
+    }
+
+    @Test
+    void max_age_fails_only_the_group_without_a_recent_backup() throws IOException {
+        backupAged("accounts/old.raft", Duration.ofDays(9));
+        // An idle group has the same index in each backup.
+        backupAged("accounts/recent.raft", Duration.ofHours(1));
+        backupAged("orders/old.raft", Duration.ofDays(9));
+
+        assertThat(cli.run("backup", "--verify", "--max-age", "2d", directory.toString(), "-o", "json"))
+                .isEqualTo(ExitCode.NEGATIVE_RESULT);
+
+        assertThat(cli.out())
+                .containsOnlyOnce("{\"group\":\"orders\"")
+                .contains("{\"group\":\"accounts\",\"exitCode\":0,", "{\"group\":\"orders\",\"exitCode\":1,");
+    }
+
+    @Test
+    void max_age_does_not_trust_the_time_of_a_copied_file() throws IOException {
+        assertThat(cli.run("backup", "--verify", "--max-age", "2d", backup("copy.raft", "c index=5")))
+                .isEqualTo(ExitCode.NEGATIVE_RESULT);
+
+        assertThat(cli.out()).contains("it has no date");
+    }
+
+    @Test
+    void max_age_without_verify_makes_no_backup() {
+        Path file = directory.resolve("monday.raft");
+
+        assertThat(cli.run("backup", "--max-age", "2d", file.toString())).isEqualTo(ExitCode.USAGE);
+
+        assertThat(cli.err()).contains("--max-age is only for --verify");
+        assertThat(file).doesNotExist();
     }
 
     @Test
