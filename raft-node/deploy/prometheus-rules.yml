@@ -125,6 +125,16 @@ groups:
           summary: "Prometheus gets no metrics from some of the {{ $value }} members of {{ $labels.cluster }}"
           description: "Start the missing node, or correct its address and token here: nobody would notice if its disk were full."
 
+      - alert: RaftOneVoterAfterRecovery
+        expr: |
+          max by (cluster) (raft_members{kind="voter"} and on (cluster, node) raft_recoveries > 0) == 1
+        for: 1h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "A recovery has left {{ $labels.cluster }} with one voter, so its data is on one disk"
+          description: "Add voters until it has three again: 'raft-client members add'."
+
       - alert: RaftPeerLags
         expr: |
           max without (member) (label_replace(label_replace(label_join(
@@ -252,13 +262,18 @@ groups:
           summary: "The disk of {{ $labels.node }} in {{ $labels.cluster }} is full in three days if it goes on like this"
           description: "raft_log_bytes and raft_snapshot_bytes are what the node takes; the rest belongs to others."
 
+      # This rule reads its own result, so it remembers the last backup while the cluster runs, also without a node with --backups.
+      - record: cluster:raft_backup_timestamp_seconds:max
+        expr: |
+          max by (cluster) (
+            last_over_time(raft_backup_timestamp_seconds{node!~".*[^/]/[a-z0-9_-]+"}[7d])
+              or ((last_over_time(raft_backup_timestamp_seconds[7d]) or last_over_time(cluster:raft_backup_timestamp_seconds:max[1d]))
+                and on (cluster) raft_has_leader)
+          )
+
       - alert: RaftBackupOld
         # A group counts only while it runs, because it may have been deleted.
-        expr: |
-          time() - max by (cluster) (
-            last_over_time(raft_backup_timestamp_seconds{node!~".*[^/]/[a-z0-9_-]+"}[7d])
-              or (last_over_time(raft_backup_timestamp_seconds[7d]) and on (cluster) raft_has_leader)
-          ) > 2 * 86400
+        expr: time() - cluster:raft_backup_timestamp_seconds:max > 2 * 86400
         for: 1h
         labels:
           severity: ticket

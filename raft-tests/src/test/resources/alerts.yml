@@ -69,6 +69,23 @@ tests:
           - {labels: 'ALERTS{alertname="RaftBackupOld", alertstate="firing", cluster="c", severity="ticket"}', value: 1}
           - {labels: 'ALERTS{alertname="RaftBackupOld", alertstate="firing", cluster="e/orders", severity="ticket"}', value: 1}
 
+  # A recovery has left c with one voter, and its left-out node B runs again; d has three again, and e has always had one.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_members{cluster="c", node="A", kind="voter"}', values: "1x90"}
+      - {series: 'raft_recoveries{cluster="c", node="A"}', values: "1x90"}
+      - {series: 'raft_members{cluster="c", node="B", kind="voter"}', values: "3x90"}
+      - {series: 'raft_recoveries{cluster="c", node="B"}', values: "0x90"}
+      - {series: 'raft_members{cluster="d", node="A", kind="voter"}', values: "1x30 3x60"}
+      - {series: 'raft_recoveries{cluster="d", node="A"}', values: "1x90"}
+      - {series: 'raft_members{cluster="e", node="A", kind="voter"}', values: "1x90"}
+      - {series: 'raft_recoveries{cluster="e", node="A"}', values: "0x90"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftOneVoterAfterRecovery", alertstate="firing", cluster="c", severity="ticket"}', value: 1}
+
   # Two nodes do not reach each other; only what the leader sees counts.
   - interval: 1m
     input_series:

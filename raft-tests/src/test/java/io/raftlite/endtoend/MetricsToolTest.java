@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lets the tool of Prometheus check the alert rules, and the metrics of a node. */
 @Tag("deploy")
@@ -46,9 +48,10 @@ class MetricsToolTest {
                 .contains("SUCCESS");
     }
 
-    @Test
-    void the_alerts_fire_when_they_should() throws Exception {
-        assertThat(SystemCommand.run(TOOL, "test", "rules", "src/test/resources/alerts.yml"))
+    @ParameterizedTest
+    @ValueSource(strings = {"alerts.yml", "alerts-after-a-week.yml"})
+    void the_alerts_fire_when_they_should(String file) throws Exception {
+        assertThat(SystemCommand.run(TOOL, "test", "rules", "src/test/resources/" + file))
                 .contains("SUCCESS");
     }
 

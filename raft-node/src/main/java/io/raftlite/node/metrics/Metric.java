@@ -16,6 +16,7 @@ enum Metric {
                     + " (disconnected), or it handed over (transfer).",
             "reason"),
     MEMBERS("raft_members", "Members of the cluster: voters and learners.", "kind"),
+    RECOVERIES("raft_recoveries", "How often the cluster was recovered from a lost majority."),
     GROUP_LISTED(
             "raft_group_listed",
             "Always 1, for each group that the catalog knows. Only the leader of the catalog has it, at /metrics.",

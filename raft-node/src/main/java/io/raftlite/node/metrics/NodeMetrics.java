@@ -131,6 +131,7 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
                     .count();
             scrape.add(Metric.MEMBERS, members, kind.name().toLowerCase(Locale.ROOT));
         }
+        scrape.add(Metric.RECOVERIES, status.configuration().recoveries());
         scrape.add(Metric.LAST_INDEX, status.lastIndex());
         scrape.add(Metric.COMMIT_INDEX, status.commitIndex());
         scrape.add(Metric.APPLIED_INDEX, status.appliedIndex());
