@@ -39,6 +39,9 @@ final class Follower extends Role {
     /** The last leader whose connection ended; {@link NodeId#NONE} once a leader's message arrives again. */
     private NodeId lostLeader = NodeId.NONE;
 
+    /** The commit index in the leader's last heartbeat. Heartbeats also arrive if appends do not. */
+    private long leaderCommit;
+
     private final FollowerReads reads;
     private final LeaderChallenge challenge;
 
@@ -61,6 +64,7 @@ final class Follower extends Role {
         this.timeoutNanos = other.timeoutNanos;
         this.deadlineNanos = other.deadlineNanos;
         this.verifiedIndex = other.verifiedIndex;
+        this.leaderCommit = other.leaderCommit;
     }
 
     @Override
@@ -89,6 +93,11 @@ final class Follower extends Role {
     @Override
     NodeId leader() {
         return leader;
+    }
+
+    @Override
+    long expectedCommitIndex() {
+        return leaderCommit;
     }
 
     @Override
@@ -368,6 +377,7 @@ final class Follower extends Role {
             return;
         }
         server.logger().heartbeat("from", from, contactNanos);
+        leaderCommit = heartbeat.leaderCommit();
         server.commitTo(Math.min(heartbeat.leaderCommit(), verifiedIndex));
         server.quiescence().setQuiescent(heartbeat.sleeps() && isIdle(heartbeat));
         long leaseMillis = challenge.isActive(contactNanos)
@@ -455,6 +465,7 @@ final class Follower extends Role {
     @Override
     public void on(TimeoutNow order) {
         if (acceptLeader(order.envelope()) && server.eligibility().canCampaign(server.now())) {
+            server.stalls().handedOverBy(leader);
             server.becomeCandidate(true, leader + " hands over");
         }
     }

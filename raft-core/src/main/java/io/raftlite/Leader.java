@@ -10,6 +10,7 @@ import io.raftlite.Message.ReadIndexRequest;
 import io.raftlite.Message.TimeoutNow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The leader role: appends, replicates, commits, and confirms reads. Raft paper §5.3, §5.4, §8.
  *
  * <p>It steps down when no majority has responded for an election timeout, and when its disk hangs, or is slow while a
- * majority has faster ones: a leader without progress must let another server lead.
+ * majority has faster ones: a leader without progress must let another server lead. {@link StallHandover} decides that for a commit
+ * or a state machine that stands still.
  */
 final class Leader extends Role {
     private static final long NEVER = Long.MAX_VALUE;
@@ -33,6 +35,7 @@ final class Leader extends Role {
     private final ReadConfirmation confirmation;
     private final ProposalWindow proposals;
     private final JumpCoordinator jumps;
+    private final StallHandover handover;
 
     /** The index of the first entry of this term that stays in the log; a repetition of a {@link Jump} does not. */
     private final long noOpIndex;
@@ -68,6 +71,7 @@ final class Leader extends Role {
         this.proposals = new ProposalWindow(server);
         this.replication = new Replication(server, reads, noOpIndex);
         this.jumps = new JumpCoordinator(server, replication);
+        this.handover = new StallHandover(server, replication, sinceNanos);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
     }
 
@@ -78,6 +82,7 @@ final class Leader extends Role {
         this.proposals = other.proposals.copy(server);
         this.replication = other.replication.copy(server, reads);
         this.jumps = other.jumps.copy(server, replication);
+        this.handover = other.handover.copy(server, replication);
         this.confirmation = new ReadConfirmation(server, reads, replication, transfer);
         this.noOpIndex = other.noOpIndex;
         this.sinceNanos = other.sinceNanos;
@@ -136,6 +141,11 @@ final class Leader extends Role {
             peers.add(peer.status(now));
         }
         return peers;
+    }
+
+    @Override
+    long expectedCommitIndex() {
+        return server.log().lastIndex();
     }
 
     @Override
@@ -236,8 +246,27 @@ final class Leader extends Role {
         } else if (membership.isLeaderRemoved()) {
             replication.bestSuccessor().ifPresent(transfer::sendTimeoutNow);
             server.becomeFollower(server.term(), NodeId.NONE, "it is not among the voters any more");
+        } else if (handover.cannotReplicate(now)) {
+            // A transfer would wait for the successor to get the very entries that do not arrive.
+            server.stalls().steppedAside(now);
+            replication
+                    .bestSuccessor(peer -> !handover.isPredecessor(peer))
+                    .or(replication::bestSuccessor)
+                    .ifPresent(transfer::sendTimeoutNow);
+            server.logger().warn(ServerLogger.Tag.STATE, "steps aside: its entries are lost on the way to a majority");
+            server.becomeFollower(server.term(), NodeId.NONE, "it cannot replicate its entries");
         } else {
             transfer.tick(now);
+            Optional<PeerState> faster = handover.fasterVoter(now);
+            if (faster.isPresent() && transfer.volunteer(faster.get().id())) {
+                server.logger()
+                        .recurringWarning(
+                                ServerLogger.Tag.STATE,
+                                faster.get().id(),
+                                "steps aside: its state machine stands at index={}, and {} is far ahead",
+                                server.cursor().appliedIndex(),
+                                faster.get().id());
+            }
             if (now >= heartbeatDeadlineNanos) {
                 heartbeat(now);
             }
@@ -510,6 +539,9 @@ final class Leader extends Role {
 
     @Override
     void leave(boolean deposed) {
+        if (!transferTarget().isNone() && handover.fasterVoter(server.now()).isPresent()) {
+            server.stalls().steppedAside(server.now());
+        }
         reads.failAll(new RaftException.NotLeader(NodeId.NONE), server.results());
         transfer.leave(deposed);
         replication.leave();
@@ -539,6 +571,7 @@ final class Leader extends Role {
             replication.applied(peer, response.appliedIndex());
             jumps.peerApplied(server.now());
             peer.progress().onHeartbeatResponse(response.envelope().nonce(), response.matchIndex());
+            replication.received(peer, response.matchIndex());
             server.quiescence().onHeartbeatResponse(response);
             quiesceIfPeersHave(server.now());
         }
@@ -609,6 +642,11 @@ final class Leader extends Role {
     }
 
     @Override
+    void timedOut(NodeId peer) {
+        replication.find(peer).ifPresent(replication::lostAppends);
+    }
+
+    @Override
     void silent() {
         scheduleWakeUpIfPeerIsDown();
     }
@@ -639,9 +677,11 @@ final class Leader extends Role {
 
     /** Ends the leadership of a server with priority 0 as soon as another voter has applied the log of its election. */
     private void handOverIfLastResort(long now) {
-        if (server.eligibility().isLastResort(now) && !server.founding().isInProgress()) {
+        boolean isStandIn = server.config().priority() == 0 && handover.isStandIn(noOpIndex, now);
+        if ((isStandIn || server.eligibility().isLastResort(now))
+                && !server.founding().isInProgress()) {
             replication
-                    .plannedSuccessor()
+                    .plannedSuccessor(peer -> !isStandIn || !handover.isPredecessor(peer))
                     .filter(peer -> peer.servedIndex() >= noOpIndex)
                     .ifPresent(peer -> transfer.volunteer(peer.id()));
         }

@@ -85,14 +85,20 @@ final class LeadershipTransfer {
         begin(new Pending(List.of(request), target, deadline));
     }
 
-    /** Begins a transfer that nobody has requested, unless one is in progress or was tried lately: proposals pause during each. */
-    void volunteer(NodeId target) {
+    /**
+     * Begins a transfer that nobody has requested, unless one is in progress or was tried lately: proposals pause during each.
+     * Returns whether it has begun one.
+     */
+    boolean volunteer(NodeId target) {
         long now = server.now();
         long timeout = server.electionTimeoutNanos();
-        if (pending.isEmpty() && (volunteeredNanos == NEVER || now - volunteeredNanos >= PAUSE_TIMEOUTS * timeout)) {
+        boolean isDue =
+                pending.isEmpty() && (volunteeredNanos == NEVER || now - volunteeredNanos >= PAUSE_TIMEOUTS * timeout);
+        if (isDue) {
             volunteeredNanos = now;
             begin(new Pending(List.of(), target, now + timeout));
         }
+        return isDue;
     }
 
     private void begin(Pending transfer) {

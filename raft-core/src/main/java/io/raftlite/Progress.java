@@ -25,6 +25,8 @@ final class Progress {
      */
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
 
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final NodeId id;
     private final RaftConfig limits;
     private final ArrayDeque<Inflight> inflight = new ArrayDeque<>();
@@ -53,6 +55,11 @@ final class Progress {
     private int failedInstalls;
     private long heartbeatsToWait;
 
+    /** When appends were first lost since entries last arrived; {@link #NEVER} if none were. */
+    private long lostSinceNanos = NEVER;
+
+    private boolean isStarved;
+
     Progress(NodeId id, RaftConfig limits, long nextIndex) {
         this.id = id;
         this.limits = limits;
@@ -77,6 +84,8 @@ final class Progress {
         copy.hasTakenOffer = hasTakenOffer;
         copy.failedInstalls = failedInstalls;
         copy.heartbeatsToWait = heartbeatsToWait;
+        copy.lostSinceNanos = lostSinceNanos;
+        copy.isStarved = isStarved;
         return copy;
     }
 
@@ -239,6 +248,7 @@ final class Progress {
             matchIndex = index;
             matchTerm = last.term();
             provingNonce = nextNonce;
+            arrived();
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
         while (!inflight.isEmpty() && inflight.element().lastIndex <= matchIndex) {
@@ -303,6 +313,23 @@ final class Progress {
         inflight.clear();
         inflightBytes = 0;
         nextIndex = Math.max(matchIndex + 1, Math.min(index, nextIndex));
+    }
+
+    /** Records that appends in flight may have been lost. One broken connection causes several such calls at about the same time. */
+    void lostAppends(long now) {
+        lostSinceNanos = Math.min(lostSinceNanos, now);
+        isStarved = now - lostSinceNanos >= limits.diskStallTimeout().toNanos();
+    }
+
+    /** Records that the peer has received entries, or needs none. */
+    void arrived() {
+        lostSinceNanos = NEVER;
+        isStarved = false;
+    }
+
+    /** Returns whether appends are lost again and again, and no entry arrives. A slow link only delays them. */
+    boolean isStarved() {
+        return isStarved;
     }
 
     /** Records that entries for this peer are being loaded. */

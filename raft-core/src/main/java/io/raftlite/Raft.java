@@ -2,6 +2,7 @@ package io.raftlite;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,7 @@ public final class Raft {
     public void tick() {
         if (halted == null) {
             server.quiescence().tick();
+            server.stalls().update(server.now());
         }
         if (halted != null || server.quiescence().isQuiescent()) {
             return;
@@ -182,7 +184,9 @@ public final class Raft {
     public long nextDeadlineNanos() {
         boolean waits = halted != null || server.quiescence().isQuiescent();
         promisedDeadlineNanos = waits ? NO_DEADLINE : server.role().deadlineNanos();
-        return waits && halted == null ? server.quiescence().deadlineNanos() : promisedDeadlineNanos;
+        return waits && halted == null
+                ? Math.min(server.quiescence().deadlineNanos(), server.stalls().deadlineNanos())
+                : promisedDeadlineNanos;
     }
 
     /**
@@ -379,6 +383,16 @@ public final class Raft {
     }
 
     /**
+     * Called when the transport has given up a connection to {@code peer} after a timeout. If that keeps happening with a majority
+     * that gets heartbeats but no entries, a leader steps aside. A transport that only drops single messages need not call it.
+     */
+    public void timedOut(NodeId peer) {
+        if (halted == null) {
+            server.role().timedOut(peer);
+        }
+    }
+
+    /**
      * Called when {@code peer} has accepted no new connection for a while, although its messages may arrive. If it is the
      * leader, and a majority reports this within an election timeout, they elect another one. Repeat the call while the
      * fault lasts. A false report can cause an election, but never breaks safety.
@@ -460,6 +474,11 @@ public final class Raft {
     /** Returns the current status. */
     public Status status() {
         return server.status();
+    }
+
+    /** Returns why this server does not do its work in time, as of the last {@link #tick}; empty if it does, or has halted. */
+    public Set<Stall> stalls() {
+        return halted == null ? server.stalls().stalls(server.now()) : Set.of();
     }
 
     /** Returns why this server halted, if it did. */

@@ -140,7 +140,12 @@ final class Replication {
 
     /** Returns the reachable voter that can serve soonest. A transfer sends it the rest of the log, but cannot make it apply faster. */
     Optional<PeerState> plannedSuccessor() {
-        return reachableVoters().max(BY_STATE.thenComparing(BY_LOG));
+        return plannedSuccessor(peer -> true);
+    }
+
+    /** Like {@link #plannedSuccessor()}, among the peers that meet a condition. */
+    Optional<PeerState> plannedSuccessor(Predicate<PeerState> condition) {
+        return reachableVoters().filter(condition).max(BY_STATE.thenComparing(BY_LOG));
     }
 
     private Stream<PeerState> reachableVoters() {
@@ -348,6 +353,20 @@ final class Replication {
         advanced(peer);
     }
 
+    /** Records up to which index a peer has our entries in memory. Those beyond its match index wait only for its disk. */
+    void received(PeerState peer, long index) {
+        Progress progress = peer.progress();
+        if (index > progress.matchIndex()
+                || progress.matchIndex() == server.log().lastIndex()
+                || progress.installing().isPresent()) {
+            progress.arrived();
+        }
+    }
+
+    void lostAppends(PeerState peer) {
+        peer.progress().lostAppends(server.now());
+    }
+
     private void advanced(PeerState peer) {
         if (!peer.votes()) {
             peer.catchUp()
@@ -370,7 +389,12 @@ final class Replication {
             peer.forgot();
             return;
         }
+        // The refusal of a probe shows that the logs differ, and that of any other append that an earlier one was lost.
+        boolean wasProbing = peer.progress().isProbing();
         if (peer.progress().refused(nonce, agreedAtMost(hint))) {
+            if (!wasProbing) {
+                lostAppends(peer);
+            }
             server.logger()
                     .info(
                             Tag.REPLICATE,
@@ -406,6 +430,7 @@ final class Replication {
      * position.
      */
     void disconnected(PeerState peer) {
+        lostAppends(peer);
         Progress progress = peer.progress();
         if (progress.installing().isEmpty()) {
             progress.probeFrom(progress.isProbing() ? progress.nextIndex() : progress.matchIndex() + 1);

@@ -158,6 +158,14 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
     /** Called when nothing has come from a peer for an election timeout. */
     void silent() {}
 
+    /** Handles the timeout of a connection to a peer. */
+    void timedOut(NodeId peer) {}
+
+    /** Returns the index that this server expects to be committed here soon; 0 if it knows none. */
+    long expectedCommitIndex() {
+        return 0;
+    }
+
     /** Called when {@code peer} accepts no new connections. */
     void unreachable(NodeId peer) {}
 

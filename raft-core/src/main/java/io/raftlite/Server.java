@@ -35,6 +35,7 @@ final class Server {
     private final ElectionEligibility eligibility;
     private final Quiescence quiescence;
     private final LogClock logClock;
+    private final StallDetector stalls;
     private final Invariants invariants = new Invariants(this);
     private final SnapshotTracker snapshots;
     private final List<Ready.Load> loads = new ArrayList<>();
@@ -70,6 +71,7 @@ final class Server {
         this.eligibility = new ElectionEligibility(this);
         this.quiescence = new Quiescence(this);
         this.logClock = new LogClock(this);
+        this.stalls = new StallDetector(this);
         this.snapshots = new SnapshotTracker(this, recovered.base());
         this.term = recovered.hardState().term();
         this.votedFor = recovered.hardState().votedFor();
@@ -133,6 +135,7 @@ final class Server {
         this.eligibility = other.eligibility.copy(this);
         this.quiescence = other.quiescence.copy(this);
         this.logClock = other.logClock.copy(this);
+        this.stalls = other.stalls.copy(this);
         this.snapshots = other.snapshots.copy(this);
         this.role = other.role.copy(this);
     }
@@ -486,7 +489,8 @@ final class Server {
     }
 
     int priority() {
-        return Math.min(config.priority(), priorityLimit);
+        // 1 is the lowest priority that still starts elections.
+        return Math.min(config.priority(), stalls.isAside() ? Math.min(1, priorityLimit) : priorityLimit);
     }
 
     int priorityLimit() {
@@ -586,6 +590,10 @@ final class Server {
 
     Quiescence quiescence() {
         return quiescence;
+    }
+
+    StallDetector stalls() {
+        return stalls;
     }
 
     LogClock logClock() {

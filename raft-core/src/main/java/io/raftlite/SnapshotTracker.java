@@ -83,6 +83,11 @@ final class SnapshotTracker {
         return writing.isPresent() || installable.isPresent();
     }
 
+    /** Returns whether a snapshot is being fetched or installed. */
+    boolean isReceiving() {
+        return fetching.isPresent() || isInstalling();
+    }
+
     /** Returns the description of a snapshot at {@code index}. */
     Optional<SnapshotMeta> at(long index, long timeMillis) {
         RaftLog log = server.log();

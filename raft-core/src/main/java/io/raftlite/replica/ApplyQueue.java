@@ -90,6 +90,10 @@ final class ApplyQueue {
         this.halt = halt;
     }
 
+    boolean isRestoring() {
+        return restores > 0;
+    }
+
     /** Records which requests wait for the results of later entries. */
     void committed(Ready.Committed committed) {
         commands.add(committed);

@@ -12,11 +12,14 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -218,6 +221,11 @@ public final class Replica {
     /** Called when the node of {@code peer} has been silent for an election timeout; see {@link Raft#silent}. */
     public void silent(NodeId peer) {
         unlessHalted(() -> raft.silent(peer));
+    }
+
+    /** Called when a connection to {@code peer} has timed out; see {@link Raft#timedOut}. */
+    public void timedOut(NodeId peer) {
+        unlessHalted(() -> raft.timedOut(peer));
     }
 
     /** Called when {@code peer} has accepted no new connection for a while; see {@link Raft#unreachable}. */
@@ -648,6 +656,19 @@ public final class Replica {
     /** Returns the current status; a halted server neither leads nor follows. */
     public Status status() {
         return halted == null ? raft.status() : HaltedStatus.of(raft.status());
+    }
+
+    /** See {@link Raft#stalls}. */
+    public Set<Stall> stalls() {
+        if (halted != null) {
+            return Set.of();
+        }
+        Set<Stall> stalls = raft.stalls();
+        if (queue.isRestoring()) {
+            stalls = new HashSet<>(stalls);
+            stalls.add(Stall.SNAPSHOT);
+        }
+        return stalls;
     }
 
     /** See {@link Raft#isJumping}. A database may then be at the target already. */

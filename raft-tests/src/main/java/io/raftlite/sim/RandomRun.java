@@ -167,7 +167,8 @@ public final class RandomRun {
         Nemesis nemesis = new Nemesis(world, plan, leases);
         world.run(plan.storm(), MAX_FAULT_PHASE_EVENTS);
         world.eventQueue().limit(MAX_EVENTS);
-        recover(world, nemesis, clients);
+        Lots stalls = new Lots(plan.seed(), "stalls");
+        recover(world, nemesis, clients, stalls.happens(0.1) ? new StallPhase(world, clients, stalls)::run : () -> {});
         if (quiesces) {
             new QuiescencePhase(world, new Lots(plan.seed(), "night")).run();
             world.awaitCalm();
@@ -189,6 +190,11 @@ public final class RandomRun {
 
     /** Ends the faults, waits until the cluster acknowledges a write again, and stops the clients. */
     static void recover(Simulation world, Nemesis nemesis, RegisterWorkload clients) {
+        recover(world, nemesis, clients, () -> {});
+    }
+
+    /** @param lastPhase runs before the clients stop */
+    private static void recover(Simulation world, Nemesis nemesis, RegisterWorkload clients, Runnable lastPhase) {
         clients.slowDown();
         nemesis.end();
         // Lift the limit on idempotency keys: a refused client would have to wait for two minutes, which is many
@@ -196,6 +202,7 @@ public final class RandomRun {
         world.allowAllKeys();
         long before = clients.acknowledged();
         world.awaitUntil("a write is acknowledged after the faults", () -> clients.acknowledged() > before);
+        lastPhase.run();
         clients.end();
         world.run(Duration.ofSeconds(1));
         world.awaitCalm();

@@ -32,6 +32,7 @@ final class RegisterWorkload {
     private final List<Operation> history = new ArrayList<>();
     private long highestKnown;
     private long acknowledged;
+    private long lastWriteIndex;
     private long replayed;
     private final QueryResultChecker seen = new QueryResultChecker();
     private long served;
@@ -67,6 +68,7 @@ final class RegisterWorkload {
                     "a read saw index " + index + ", though " + known + " was known before it began: " + operation);
         } else {
             acknowledged++;
+            lastWriteIndex = Math.max(lastWriteIndex, index);
             replayed += wasReplayed ? 1 : 0;
             SafetyChecker.require(
                     index > known,
@@ -129,6 +131,11 @@ final class RegisterWorkload {
 
     long acknowledged() {
         return acknowledged;
+    }
+
+    /** Returns the highest index of an acknowledged write. */
+    long lastWriteIndex() {
+        return lastWriteIndex;
     }
 
     long replayed() {

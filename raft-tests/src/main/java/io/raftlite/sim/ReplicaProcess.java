@@ -33,6 +33,7 @@ final class ReplicaProcess implements SimProcess {
     private final ResourceTracker.Handle openMachine;
     private final ResourceTracker.Handle openSnapshots;
     private int tasks;
+    private long lastTaskNanos;
     private boolean inIteration;
     private boolean ended;
     private long wakeAtNanos = Long.MAX_VALUE;
@@ -128,7 +129,10 @@ final class ReplicaProcess implements SimProcess {
             return;
         }
         tasks++;
-        world.eventQueue().in(world.limits().applyDelay().toNanos(), () -> work(task));
+        // Tasks keep their order when the delay shrinks.
+        long delayNanos = world.limits().applyDelay().toNanos() + server.machineDelayNanos();
+        lastTaskNanos = Math.max(lastTaskNanos, world.now() + delayNanos);
+        world.eventQueue().at(lastTaskNanos, () -> work(task));
     }
 
     /** Runs a task of the state machine outside of the loop, which handles the result in a later iteration. */

@@ -47,6 +47,7 @@ public final class SimServer {
     private boolean isMachineBroken;
     private boolean isHalted;
     private boolean hangs;
+    private long machineDelayNanos;
 
     SimServer(Simulation world, NodeId id, RaftConfig config, SimStorage storage) {
         this.world = world;
@@ -342,6 +343,15 @@ public final class SimServer {
     public void spoil(boolean hangs) {
         this.isMachineBroken = true;
         this.hangs = hangs;
+    }
+
+    /** Makes each task of the state machine take this much longer, from now on; 0 ends that. Running tasks keep their time. */
+    void slowMachine(long nanos) {
+        machineDelayNanos = nanos;
+    }
+
+    long machineDelayNanos() {
+        return machineDelayNanos;
     }
 
     /** Returns whether the state machine cannot apply the log. */

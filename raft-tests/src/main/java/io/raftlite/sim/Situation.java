@@ -95,7 +95,13 @@ public enum Situation {
     DATABASE_FROM_SNAPSHOT("a database built from a machine in memory"),
 
     /** A server without a committed log id is called by a leader or candidate of the other one of two logs. */
-    SERVER_BETWEEN_LOGS("a server that is drawn into the other of two logs");
+    SERVER_BETWEEN_LOGS("a server that is drawn into the other of two logs"),
+
+    /** A leader whose state machine hangs, or whose entries are lost, has let another voter lead. */
+    STALLED_LEADER_REPLACED("a stalled leader that steps aside"),
+
+    /** All members are slow, or lose their entries, for many stall timeouts. */
+    ALL_STALLED("a cluster whose members all stall");
 
     private final String description;
 

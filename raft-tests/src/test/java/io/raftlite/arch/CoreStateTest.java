@@ -58,6 +58,20 @@ class CoreStateTest {
             // Only the status shows these.
             "ElectionEligibility.contactNanos",
             "ElectionEligibility.contacted",
+            // These decide only when a stalled leader steps aside, which takes longer than any exploration lasts.
+            "Follower.leaderCommit",
+            "Lag.lastRoundNanos",
+            "Lag.sinceNanos",
+            "Lag.targetIndex",
+            "Progress.isStarved",
+            "Progress.lostSinceNanos",
+            "StallDetector.asideUntilNanos",
+            "StallDetector.predecessor",
+            "StallDetector.predecessorTerm",
+            "StallDetector.steps",
+            "StallHandover.leadsSinceNanos",
+            "StallHandover.overtakenIndex",
+            "StallHandover.overtakenNanos",
             // Index and term identify an entry. No exploration has enough entries to fill the cache.
             "DiskRetention.bytes",
             "DiskRetention.excessIndex",

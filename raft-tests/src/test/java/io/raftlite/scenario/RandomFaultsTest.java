@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RandomFaultsTest {
     private static final int ENOUGH_FOR_EVERYTHING = 3_000;
     private static final int SAMPLE = 20;
-    private static final long MAX_EVENTS = 20_000;
+    private static final long MAX_EVENTS = 100_000;
     private static final int EVENTS_ON_A_PAGE = 5_000;
     private static final int MAX_SHRUNK = 3;
     private static final int SHRINKING_RUNS = 400;

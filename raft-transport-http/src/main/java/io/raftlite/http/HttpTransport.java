@@ -484,5 +484,10 @@ public final class HttpTransport implements Transport, AutoCloseable {
         public void silent(NodeId peer) {
             inbox.silent(peer);
         }
+
+        @Override
+        public void timedOut(NodeId peer) {
+            inbox.timedOut(peer);
+        }
     }
 }

@@ -31,6 +31,12 @@ public interface Inbox {
     }
 
     /**
+     * Called when a connection to {@code peer} was given up after a timeout; pass it to {@link io.raftlite.Raft#timedOut}. Without
+     * that, a leader whose link drops large packets may keep its leadership.
+     */
+    default void timedOut(NodeId peer) {}
+
+    /**
      * Called twice in each election timeout while the leader {@code peer} accepts no new connections; pass it to
      * {@link io.raftlite.Raft#unreachable}. Without that, such a leader keeps its leadership as long as its heartbeats
      * arrive.

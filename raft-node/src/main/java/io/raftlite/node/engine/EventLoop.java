@@ -107,6 +107,11 @@ public final class EventLoop implements Inbox, Executor {
     }
 
     @Override
+    public void timedOut(NodeId peer) {
+        execute(() -> replica().timedOut(peer));
+    }
+
+    @Override
     public void unreachable(NodeId peer) {
         execute(() -> replica().unreachable(peer));
     }

@@ -100,6 +100,11 @@ public final class Meters {
             }
 
             @Override
+            public void timedOut(NodeId peer) {
+                inbox.timedOut(peer);
+            }
+
+            @Override
             public void unreachable(NodeId peer) {
                 elections.disconnected(peer, System.nanoTime());
                 inbox.unreachable(peer);

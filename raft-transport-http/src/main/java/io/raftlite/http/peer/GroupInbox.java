@@ -10,4 +10,6 @@ public interface GroupInbox {
     void disconnected(NodeId peer);
 
     void silent(NodeId peer);
+
+    void timedOut(NodeId peer);
 }

@@ -319,6 +319,8 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
             ended(false);
             if (health.failed(failure, startedNanos, network.nanoTime())) {
                 shared.inbox.disconnected(id);
+            } else if (failure.kind() == Failure.Kind.TIMEOUT) {
+                shared.inbox.timedOut(id);
             }
             attemptFailed(startedNanos, failure.kind() == Failure.Kind.TIMEOUT);
             shared.failed.accept(id);
