@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param electionTimeout the base; each wait is one to two times this
  * @param diskStallTimeout how long a write may take before a leader steps down and a follower starts no election. After
  *     a slow write, the next one may take three times as long, up to eight times this value, except at a leader while a
- *     majority has faster disks. Twice this value is the timeout for the other {@linkplain Stall stalls}
+ *     majority has faster disks. The {@linkplain #stallTimeout timeout for other stalls} follows from it
  * @param leaseReads whether this server supports leases, as a voter that promises and as a leader that serves reads;
  *     should be the same at all servers of a cluster. A lease lasts at most half a second, so the heartbeat interval
  *     must be shorter. Before a server starts without this setting, it must be down for that long
@@ -238,6 +238,11 @@ public record RaftConfig(
                 maxPendingBytes,
                 logCacheBytes,
                 false);
+    }
+
+    /** Returns how long a commit or the state machine may lag before that counts as a {@link Stall}: twice the disk's timeout. */
+    public Duration stallTimeout() {
+        return diskStallTimeout.multipliedBy(2);
     }
 
     /** Returns how many bytes of entries the storage keeps for peers, besides those in memory. */

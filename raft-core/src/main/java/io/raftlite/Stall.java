@@ -1,8 +1,8 @@
 package io.raftlite;
 
 /**
- * A reason why a running server does not do its work in time; see {@link Raft#stalls}. The <em>stall timeout</em> is twice {@link
- * RaftConfig#diskStallTimeout}. A stall does not show whether other servers do better.
+ * A reason why a running server does not do its work in time; see {@link Raft#stalls}. It does not show whether other servers
+ * do better. See also {@link RaftConfig#stallTimeout}.
  */
 public enum Stall {
     /** A write to the disk has not finished within {@link RaftConfig#diskStallTimeout}. */

@@ -20,6 +20,7 @@ final class StallDetector {
     private static final int FORGET_FACTOR = 10;
 
     private final Server server;
+    private final long timeoutNanos;
     private final Lag commit;
     private final Lag apply;
 
@@ -39,6 +40,7 @@ final class StallDetector {
 
     private StallDetector(Server server, Lag commit, Lag apply) {
         this.server = server;
+        this.timeoutNanos = server.config().stallTimeout().toNanos();
         this.commit = commit;
         this.apply = apply;
     }
@@ -70,10 +72,10 @@ final class StallDetector {
         if (now >= server.diskStallNanos()) {
             stalls.add(Stall.DISK);
         }
-        if (commit.nanos(now) >= timeoutNanos()) {
+        if (commit.nanos(now) >= timeoutNanos) {
             stalls.add(Stall.COMMIT);
         }
-        if (apply.nanos(now) >= timeoutNanos()) {
+        if (apply.nanos(now) >= timeoutNanos) {
             stalls.add(Stall.APPLY);
         }
         if (server.snapshots().isReceiving()) {
@@ -85,16 +87,12 @@ final class StallDetector {
         return stalls;
     }
 
-    private long timeoutNanos() {
-        return 2 * server.config().diskStallTimeout().toNanos();
-    }
-
     /**
      * Returns for how long this server may stall before it steps aside. If it leads again while it is still aside, the others have
      * stalled too, or are down. It then waits twice as long each time, so that leadership does not circle.
      */
     long leaderTimeoutNanos() {
-        return isAside() ? timeoutNanos() << Math.min(steps, MAX_DOUBLINGS) : timeoutNanos();
+        return isAside() ? timeoutNanos << Math.min(steps, MAX_DOUBLINGS) : timeoutNanos;
     }
 
     void steppedAside(long now) {
@@ -114,7 +112,7 @@ final class StallDetector {
     }
 
     private long asideNanos() {
-        return (ASIDE_TIMEOUTS * timeoutNanos()) << (steps - 1);
+        return (ASIDE_TIMEOUTS * timeoutNanos) << (steps - 1);
     }
 
     boolean isAside() {

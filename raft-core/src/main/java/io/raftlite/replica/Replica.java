@@ -560,6 +560,22 @@ public final class Replica {
         ifAccepted(future, () -> snapshots.request(future));
     }
 
+    /**
+     * Takes a snapshot like {@link #takeSnapshot}, because the latest one is damaged or missing in the storage. If nothing was applied
+     * since, the storage gets that snapshot again, and must replace its copy.
+     */
+    public void replaceSnapshot(CompletableFuture<Applied> future) {
+        ifAccepted(future, () -> {
+            snapshots.markLatestDamaged();
+            snapshots.request(future);
+        });
+    }
+
+    /** Returns why the last snapshot of this server has failed; empty if it has not. */
+    public Optional<String> snapshotFailure() {
+        return snapshots.failure();
+    }
+
     /** Records that the storage has the snapshot of a fetch, durable and verified. */
     public void snapshotReceived(NodeId from, long session, SnapshotMeta snapshot) {
         unlessHalted(() -> raft.snapshotReceived(from, session, snapshot));

@@ -48,6 +48,11 @@ final class SnapshotTaker {
     private @Nullable Snapshot content;
     private boolean isUrgent;
     private boolean isDeferred;
+
+    /** Whether the storage's copy of the latest snapshot is damaged, so that even the same index is saved again. */
+    private boolean isLatestDamaged;
+
+    private Optional<String> failure = Optional.empty();
     private long appliedBytes;
     private long lastSizeBytes;
     private boolean taking;
@@ -94,6 +99,15 @@ final class SnapshotTaker {
     /** Adds a request for a snapshot, which completes with the next one. */
     void request(CompletableFuture<Applied> future) {
         queued.add(future);
+    }
+
+    void markLatestDamaged() {
+        isLatestDamaged = true;
+    }
+
+    /** Returns why the last snapshot has failed; empty if it has not. */
+    Optional<String> failure() {
+        return failure;
     }
 
     /** Returns the number of requests for a snapshot. */
@@ -156,10 +170,13 @@ final class SnapshotTaker {
         Optional<SnapshotMeta> snapshot = raft.snapshotAt(captured.index(), captured.timeMillis());
         if (snapshot.isEmpty()) {
             refuse("the state is just being replaced by a snapshot of the leader");
-        } else if (captured.index() == latest.index()) {
-            complete(latest.last());
-        } else {
+        } else if (captured.index() != latest.index()) {
             storage.save(snapshot.get(), captured.content());
+        } else if (isLatestDamaged && latest.index() > 0) {
+            // Peers compare the file with the description that the core offers.
+            storage.save(latest, captured.content());
+        } else {
+            complete(latest.last());
         }
     }
 
@@ -168,6 +185,7 @@ final class SnapshotTaker {
             logger.info(MARKER, prefix() + "took a snapshot last={} bytes={}", snapshot.last(), sizeBytes);
         }
         lastSizeBytes = sizeBytes;
+        isLatestDamaged = false;
         content = null;
         if (applier.hasDatabase()) {
             applierThread.execute(() -> applier.saved(snapshot.index()));
@@ -184,7 +202,8 @@ final class SnapshotTaker {
             // The stack trace is logged, because only it shows which part of the application failed.
             logger.warn(MARKER, "{}{}", prefix(), event, cause);
         }
-        refuse("no snapshot was taken: " + event + ": " + cause);
+        failure = Optional.of(event + ": " + cause);
+        refuse("no snapshot was taken: " + failure.get());
     }
 
     private String prefix() {
@@ -193,6 +212,7 @@ final class SnapshotTaker {
     }
 
     private void complete(EntryId last) {
+        failure = Optional.empty();
         Applied result = new Applied(ByteBuffer.allocate(0), last.index(), last.term());
         end(future -> completions.complete(future, result));
     }

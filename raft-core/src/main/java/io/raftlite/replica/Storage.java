@@ -47,7 +47,7 @@ public interface Storage {
 
     /**
      * Writes a snapshot in parallel to the log, without delaying the log's writes. At most one is being saved at a
-     * time.
+     * time. After {@link Replica#replaceSnapshot} it may be the latest one again, whose copy this replaces.
      *
      * <p>The latest saved snapshot and every pinned one are kept; older ones are deleted. But an installed snapshot, or
      * the one at the base of the log at the start, is kept until it was opened, because the state machine may open it

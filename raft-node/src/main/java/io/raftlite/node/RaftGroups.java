@@ -470,7 +470,7 @@ public final class RaftGroups implements AutoCloseable {
      * members take over at once.
      */
     public void closeAtExit() {
-        ShutdownHook.run(config.name(), this::close, groups.closed());
+        ShutdownHook.run(config, this::close, groups.closed());
     }
 
     /** Closes all groups at the same time, as {@link RaftNode#close} does, then the port. */

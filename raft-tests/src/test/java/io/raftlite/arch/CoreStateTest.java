@@ -38,6 +38,7 @@ class CoreStateTest {
             "MembershipChanger.sinceNanos",
             "Quorum.incoming",
             "Quorum.outgoing",
+            "StallDetector.timeoutNanos",
             // Only the checks read these.
             "Invariants.seen",
             "Invariants.seenCommit");

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
  * @param commandLevel the version of the commands that the state machine knows
  * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
  * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
+ * @param conditions what is wrong with this member; empty before release 1.4, which has only the fields that are derived from them
  */
 public record StatusResponse(
         String id,
@@ -64,6 +65,7 @@ public record StatusResponse(
         boolean forwards,
         @Omitted boolean standby,
         Optional<String> unready,
+        List<Condition> conditions,
         boolean joint,
         Optional<String> transferringTo,
         List<MemberInfo> members) {
@@ -71,6 +73,31 @@ public record StatusResponse(
 
     /** Stands for the status of a node that has sent none. */
     public static final StatusResponse NONE = RecordJson.empty(StatusResponse.class);
+
+    /**
+     * Something that is wrong with a member.
+     *
+     * @param code that of a {@link ConditionCode}, or of a kind that a later release has added
+     * @param unready whether clients should use other members because of it
+     */
+    public record Condition(String code, String detail, boolean unready) {
+
+        public static Condition of(ConditionCode kind, String detail, boolean unready) {
+            return new Condition(kind.code(), detail, unready);
+        }
+
+        public Optional<ConditionCode> kind() {
+            return ConditionCode.of(code);
+        }
+
+        public boolean is(ConditionCode kind) {
+            return code.equals(kind.code());
+        }
+
+        public boolean isStall() {
+            return kind().filter(ConditionCode::isStall).isPresent();
+        }
+    }
 
     /**
      * The latest snapshot, and those in progress.

@@ -44,6 +44,9 @@ public interface NodeReport {
     /** Returns the state of the connections to the other members. */
     List<PeerStatus> peers();
 
+    /** Returns what is wrong with this member, the worst first; reads the disk. */
+    List<StatusResponse.Condition> conditions();
+
     boolean isDiskFull();
 
     /** Returns why commands were slow within the last minute, if they were. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -23,7 +24,8 @@ import java.util.function.Supplier;
  * and their group can quiesce. Thread-safe.
  *
  * <p>A member that is cut off or removed applies nothing, and its waiters would take that for a quiet cluster. So while it has no
- * leader, it tries one read for all of them, and releases them if that fails. An ordinary election releases nobody.
+ * leader, it tries one read for all of them, and releases them if that fails. An ordinary election releases nobody. A stalled
+ * member applies nothing either, and releases them as soon as another one does better.
  */
 public final class StateWaiters {
     /** The heap of a waiter without its query: futures, callbacks and a timer. */
@@ -42,18 +44,23 @@ public final class StateWaiters {
     /**
      * @param changedIndex returns the index of the last command or snapshot that the state machine got
      * @param readBarrier begins a linearizable read
+     * @param isOvertaken returns whether this member stalls while another one serves
      */
     public StateWaiters(
             ServedNode node,
             ByteBudget memory,
             LongSupplier changedIndex,
-            Supplier<CompletableFuture<Applied>> readBarrier) {
+            Supplier<CompletableFuture<Applied>> readBarrier,
+            BooleanSupplier isOvertaken) {
         this.node = node;
         this.memory = memory;
         this.changedIndex = changedIndex;
         this.readBarrier = readBarrier;
         this.release = new SerialTask("the release of waiters", node.background(), this::releaseDue);
-        node.everySecond("the check of waiters", () -> !waiting.isEmpty() && mayBeCutOff(), this::probe);
+        node.everySecond(
+                "the check of waiters",
+                () -> !waiting.isEmpty() && (mayBeCutOff() || isOvertaken.getAsBoolean()),
+                this::probe);
         node.onceServed(release::wake);
     }
 

@@ -19,6 +19,11 @@ public interface CallContext {
         return status().leader();
     }
 
+    /** Returns false if this node knows no leader, and has no reason to expect one soon. */
+    default boolean expectsLeader() {
+        return true;
+    }
+
     /** Completes when the leader differs from {@code known}, or after {@code limit}; never fails. */
     CompletableFuture<Status> awaitLeaderOtherThan(NodeId known, Duration limit);
 

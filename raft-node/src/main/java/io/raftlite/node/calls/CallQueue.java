@@ -197,6 +197,10 @@ final class CallQueue implements AutoCloseable {
         if (isClosed) {
             return Optional.of(context.stopped());
         }
+        if (!timeout.isTotal() && !context.expectsLeader()) {
+            // A client needs the rest of its timeout to ask the other nodes.
+            return Optional.of(new RaftException.NotLeader(NodeId.NONE));
+        }
         if (waiting.size() >= kind.capacityFactor * MAX_WAITING) {
             return Optional.of(new RaftException.Overloaded(
                     open.size() + " calls of this node are waiting for results already; nothing was done"));

@@ -103,6 +103,9 @@ final class AsyncLogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
-        output.stop();
+        // A writer that is still blocked holds the lock of the output.
+        if (!writer.isAlive()) {
+            output.stop();
+        }
     }
 }

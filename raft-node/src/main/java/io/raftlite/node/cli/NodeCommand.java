@@ -175,7 +175,7 @@ final class NodeCommand {
 
     private static CompletableFuture<Void> startGroups(NodeConfig config) throws NodeException {
         RaftGroups node = ProcessShutdown.start(
-                RaftGroups.builder(config).stores()::start, RaftGroups::close, RaftGroups::stopped);
+                config, RaftGroups.builder(config).stores()::start, RaftGroups::close, RaftGroups::stopped);
         logger.info(
                 "{} [STATE] node at {} with {} groups",
                 config.name(),
@@ -185,7 +185,8 @@ final class NodeCommand {
     }
 
     private static CompletableFuture<Void> start(NodeConfig config) throws NodeException {
-        RaftNode node = ProcessShutdown.start(() -> KeyValueNode.start(config), RaftNode::close, RaftNode::stopped);
+        RaftNode node =
+                ProcessShutdown.start(config, () -> KeyValueNode.start(config), RaftNode::close, RaftNode::stopped);
         // A node that has joined a cluster was started without its members, and may have another id there.
         int members = node.status().configuration().members().size();
         logger.info(

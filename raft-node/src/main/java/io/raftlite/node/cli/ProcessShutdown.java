@@ -1,6 +1,8 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.host.ShutdownHook;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -35,13 +37,14 @@ final class ProcessShutdown {
      * Starts the node. The process ends at once if the node runs out of memory: an orderly shutdown needs memory, and
      * the data is safe without one.
      */
-    static <N> N start(Start<N> start, Consumer<N> close, Function<N, CompletableFuture<Void>> stopped)
+    static <N> N start(
+            NodeConfig config, Start<N> start, Consumer<N> close, Function<N, CompletableFuture<Void>> stopped)
             throws NodeException {
         // Add the hook before the node starts, because recovery may take a while and can be interrupted too.
         CompletableFuture<N> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (started.isDone()) {
-                close.accept(started.join());
+                ShutdownHook.runWithTimeout(config, () -> close.accept(started.join()));
             }
             LogSetup.flush();
         }));

@@ -71,10 +71,11 @@ final class LeaderBalancer implements AutoCloseable {
         return group.obstacle().isEmpty() && !status(group).leader().isNone();
     }
 
-    /** Returns whether this node could lead a group: it has all that it knows to be committed, and knows of no pin. */
+    /** Returns whether this node could lead a group: it has all that it knows to be committed, has not stalled, and knows of no pin. */
     private static boolean canLead(RunningGroup group) {
         Status status = status(group);
         return status.configuration().isVoter(status.self())
+                && group.engine().stalls().isEmpty()
                 && !group.engine().pin().holds(status)
                 && !group.engine().pin().mayArrive()
                 && status.appliedIndex() == status.commitIndex();

@@ -296,7 +296,7 @@ public final class ManagedGroups implements LocalGroups {
             group.lifecycle().onStop(() -> group.lifecycle()
                     .cause()
                     .filter(cause -> !config.inMemory() && retries.failed(name, cause))
-                    .ifPresent(cause -> group.markAwaitingSpace()));
+                    .ifPresent(cause -> group.conditions().markAwaitingSpace()));
             group.callContext().guardChanges(change -> awaitNoOldData(name, group, change));
             // A new leader reports the members, and continues a move.
             group.hooks().onChange(status -> {

@@ -38,8 +38,10 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.OverviewResponse;
+import io.raftlite.protocol.StatusResponse.Condition;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -249,10 +251,30 @@ public final class MultiGroupRoutes implements ResponseContext {
         return StatusHandlers.health(!hasHalted, "the node is running", "every group has halted");
     }
 
-    /** Returns why clients should use other nodes; empty if one group is ready for them. Each group also has its own check. */
+    /**
+     * Returns why clients should use other nodes; empty if one group is ready for them. Each group also has its own check. Idle groups
+     * notice no stall, so they do not outweigh one whose cause all groups share, nor stalls in most groups of the program.
+     */
     private String unreadyReason() {
         Map<String, RunningGroup> all = groups.get();
-        return all.values().stream().anyMatch(group -> group.obstacle().isEmpty())
+        List<String> stalled = new ArrayList<>();
+        boolean isAnyReady = false;
+        for (Map.Entry<String, RunningGroup> group : all.entrySet()) {
+            List<Condition> reasons = group.getValue().conditions().unready();
+            isAnyReady |= reasons.isEmpty();
+            for (Condition reason : reasons) {
+                if (reason.kind().filter(ConditionCode::isOfWholeNode).isPresent()) {
+                    return reason.detail();
+                }
+            }
+            if (reasons.stream().anyMatch(Condition::isStall) && !group.getKey().equals(Catalog.NAME)) {
+                stalled.add(group.getKey() + ": " + reasons.get(0).detail());
+            }
+        }
+        if (2 * stalled.size() > all.size() - (all.containsKey(Catalog.NAME) ? 1 : 0)) {
+            return stalled.get(0);
+        }
+        return isAnyReady
                 ? ""
                 : all.entrySet().stream()
                         .findFirst()

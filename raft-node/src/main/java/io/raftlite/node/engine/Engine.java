@@ -6,6 +6,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
+import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
@@ -44,6 +45,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -99,6 +102,13 @@ public final class Engine implements ReplicaInternals {
     private long persistedCommitIndex;
     private long cacheBytes;
     private boolean defersSnapshots;
+    private final Duration stallTimeout;
+    private volatile Set<Stall> stalls = Set.of();
+    private volatile Optional<String> snapshotFailure = Optional.empty();
+
+    /** Since when this member has known no leader; empty while it knows one. */
+    private volatile OptionalLong leaderlessSinceNanos = OptionalLong.empty();
+
     private volatile int sessions;
     private volatile boolean holdsElections;
     private Configuration published = Configuration.EMPTY;
@@ -176,8 +186,10 @@ public final class Engine implements ReplicaInternals {
         this.queries = database.map(own -> new DatabaseQueries(own, background));
         this.sessionMemory = host.memory().openGroup();
         lifecycle.onStop(sessionMemory::close);
+        RaftConfig core = coreConfig(incarnation);
+        this.stallTimeout = core.stallTimeout();
         this.replica = new Replica(
-                coreConfig(incarnation),
+                core,
                 recovered,
                 PromotionGate.before(
                         messageCounts.counting(meters.metered(transport)),
@@ -330,12 +342,52 @@ public final class Engine implements ReplicaInternals {
             replica.persistCommitIndex();
         }
         sessions = replica.sessions();
+        publishConditions(status);
         meters.afterStep(status, System.nanoTime());
         boolean isElected = pin.follow(status) && status.isLeader();
         to.publish(status);
         if (isElected) {
             host.elected();
         }
+    }
+
+    private void publishConditions(Status status) {
+        Set<Stall> current = replica.stalls();
+        if (!current.equals(stalls)) {
+            stalls = current;
+            host.stallsChanged();
+        }
+        if (!replica.snapshotFailure().equals(snapshotFailure)) {
+            snapshotFailure = replica.snapshotFailure();
+        }
+        if (status.leader().isNone() != leaderlessSinceNanos.isPresent()) {
+            leaderlessSinceNanos = status.leader().isNone() ? OptionalLong.of(System.nanoTime()) : OptionalLong.empty();
+        }
+    }
+
+    /** Returns the stalls of the replica after its last step. */
+    public Set<Stall> stalls() {
+        return stalls;
+    }
+
+    public Duration stallTimeout() {
+        return stallTimeout;
+    }
+
+    /** See {@link Replica#snapshotFailure}. */
+    public Optional<String> snapshotFailure() {
+        return snapshotFailure;
+    }
+
+    /** Returns how long the current command, query or snapshot has occupied the state machine. */
+    public long applierBusyNanos() {
+        return applier.busyNanos();
+    }
+
+    /** Returns how long this member has known no leader; 0 if it knows one. */
+    long leaderlessNanos() {
+        OptionalLong since = leaderlessSinceNanos;
+        return since.isPresent() ? System.nanoTime() - since.getAsLong() : 0;
     }
 
     /** Completes futures on the thread that applied the commands, because switching threads would cost more. */

@@ -47,6 +47,9 @@ public interface EngineHost {
     /** Called when this node has become the leader of a group. */
     void elected();
 
+    /** Called when a group here begins or ends a stall; must not block. */
+    void stallsChanged();
+
     /** Returns whether a recovery requires that a group starts without elections. */
     boolean holdsElections(String group, DataDirectory data);
 }

@@ -150,6 +150,11 @@ public final class EventLoop implements Inbox, Executor {
         return deadlineNanos;
     }
 
+    /** See {@link GroupScheduler#roundNanos}. */
+    public long roundNanos() {
+        return scheduler.roundNanos();
+    }
+
     /** Returns the number of requests that wait for a step. */
     public int waitingRequests() {
         synchronized (queues) {

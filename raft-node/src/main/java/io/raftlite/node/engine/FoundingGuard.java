@@ -48,8 +48,8 @@ public final class FoundingGuard {
     private final EventLoop loop;
     private volatile boolean isPermitted;
 
-    /** Confined to the loop, once that runs. */
-    private boolean isWiped;
+    /** Written by the loop, once that runs. */
+    private volatile boolean isWiped;
 
     FoundingGuard(
             EngineSettings config,
@@ -86,6 +86,11 @@ public final class FoundingGuard {
     public static boolean isUnfounded(Status status) {
         Configuration members = status.configuration();
         return status.configurationIndex() == 0 && members.recoveries() == 0 && members.isVoter(status.self());
+    }
+
+    /** Returns whether the others know this member with another disk, and have not added it again. */
+    boolean isRefused(Status status) {
+        return isWiped && isUnfounded(status);
     }
 
     public boolean isPermitted() {

@@ -67,6 +67,9 @@ public final class GroupScheduler implements AutoCloseable {
 
     private volatile @Nullable Thread thread;
 
+    /** When the current round began; {@link #NEVER} between rounds. */
+    private volatile long roundSinceNanos = NEVER;
+
     /**
      * @param batched runs a round, and then sends the output of all its steps
      * @param signal asks for a call of {@link #round} before the time that the last one returned; must not block
@@ -96,6 +99,12 @@ public final class GroupScheduler implements AutoCloseable {
 
     public long nanoTime() {
         return clock.getAsLong();
+    }
+
+    /** Returns how long the current round has taken; 0 if there is none. Nothing in a round should block, but a logger may. */
+    public long roundNanos() {
+        long since = roundSinceNanos;
+        return since == NEVER ? 0 : clock.getAsLong() - since;
     }
 
     /** Returns whether the calling thread runs the rounds, so that it must not wait for one. */
@@ -173,7 +182,12 @@ public final class GroupScheduler implements AutoCloseable {
             }
         }
         if (!round.isEmpty()) {
-            batched.accept(steps);
+            roundSinceNanos = now;
+            try {
+                batched.accept(steps);
+            } finally {
+                roundSinceNanos = NEVER;
+            }
         }
         synchronized (ready) {
             isIdle = ready.isEmpty() && round.isEmpty();

@@ -28,6 +28,7 @@ import io.raftlite.node.members.MemberAddresses;
 import io.raftlite.node.members.MoveValidator;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Replica;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -50,6 +52,9 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     /** Half of the sessions that the cluster remembers. */
     private static final int MAX_SESSIONS = 5_000;
+
+    /** An election takes less than this many election timeouts, even with a split vote. */
+    private static final int ELECTION_TIMEOUTS = 6;
 
     /** The memory of a call besides its command. */
     private static final int CALL_BYTES = 256;
@@ -65,6 +70,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     private volatile Function<ConfigurationChange, CompletableFuture<?>> guard = CompletableFuture::completedFuture;
 
+    private volatile BooleanSupplier refusesReads = () -> false;
     private final Supplier<PeerCalls> peers;
     private final MoveValidator moves;
     private final boolean isGroup;
@@ -208,6 +214,11 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
     private void executeOnLoop(Replica replica, Call call, CompletableFuture<Applied> result) {
         if (call instanceof Call.Submit) {
             executeOnLoop(replica, new CallRequest(call, ResultReceiver.completing(result)));
+        } else if (call instanceof Call.Read read
+                && read.consistency() != Consistency.STALE
+                && refusesReads.getAsBoolean()) {
+            // The queue repeats the read until its timeout, and a client then asks the leader.
+            result.completeExceptionally(new RaftException.NotLeader(NodeId.NONE));
         } else if (call instanceof Call.Read read) {
             engine.read(replica, read, result);
         } else {
@@ -262,6 +273,19 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
                 : guard.apply(change)
                         .thenCompose(passed -> moves.allowed(change))
                         .thenCompose(allowed -> engine.call(new Call.Change(allowed)::execute));
+    }
+
+    /** Sets when reads that must be current fail at once, because they would wait in vain. The condition must be cheap. */
+    public void refuseReadsWhile(BooleanSupplier condition) {
+        refusesReads = condition;
+    }
+
+    @Override
+    public boolean expectsLeader() {
+        long leaderlessNanos = engine.leaderlessNanos();
+        return leaderlessNanos == 0
+                || (leaderlessNanos < ELECTION_TIMEOUTS * electionTimeout.toNanos()
+                        && !engine.founding().isRefused(engine.status()));
     }
 
     /** Sets what each change of members waits for at the leader. Its failure refuses the change. */

@@ -14,7 +14,6 @@ import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.engine.Engine;
-import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.SnapshotReport;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.FileTransfers;
@@ -24,7 +23,9 @@ import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskUsage;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,13 +35,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Asks the parts of a running node for what it reports. Each field of the status gets its value here.
  *
  * @param foundsAlone whether the settings name no other member, so that the node would found a cluster if its data were lost
- * @param awaitsSpace whether the node has halted on a full disk, and resumes by itself
  */
 record NodeReporter(
         ServedNode node,
@@ -48,12 +47,11 @@ record NodeReporter(
         NodeConfig config,
         Birth birth,
         Engine engine,
-        GroupLifecycle lifecycle,
+        MemberConditions member,
         NodeStateMachine machine,
         Optional<DataDirectory> directory,
         Optional<BackupSchedule> schedule,
-        boolean foundsAlone,
-        BooleanSupplier awaitsSpace)
+        boolean foundsAlone)
         implements NodeReport {
     private static volatile String startId = "";
 
@@ -68,6 +66,7 @@ record NodeReporter(
         MembershipView members = new MembershipView(node);
         RestorableMachine restorable = machine.restorable();
         boolean awaitsRestart = host.recovery().awaitsRestart(config);
+        List<Condition> conditions = conditions();
         return new StatusResponse(
                 raft.self().value(),
                 name(),
@@ -91,21 +90,21 @@ record NodeReporter(
                 raft.firstIndex(),
                 raft.configurationIndex(),
                 snapshot(raft.snapshot()),
-                isDiskFull(),
+                /* diskFull= */ detail(conditions, ConditionCode.DISK_FULL).isPresent(),
                 directory.map(DataDirectory::usage).map(this::disk),
                 /* transfers= */ OptionalLong.of(FileTransfers.preparing()),
                 slow(),
-                /* failingTask= */ engine.meters().taskFailures().explanation(System.nanoTime()),
+                /* failingTask= */ detail(conditions, ConditionCode.TASK_FAILING),
                 /* makesBackups= */ config.settings().backups().isPresent(),
-                /* failingBackup= */ schedule.flatMap(BackupSchedule::failure),
+                /* failingBackup= */ detail(conditions, ConditionCode.BACKUP_FAILING),
                 store().map(StoreReport::status),
                 restorable.heapLimitBytes(),
                 restorable.hasDatabase(),
                 OptionalLong.of(restorable.commandLevel()),
                 restorable.progress(),
                 security(),
-                /* halted= */ lifecycle.cause().map(String::valueOf),
-                awaitsSpace.getAsBoolean(),
+                /* halted= */ detail(conditions, ConditionCode.HALTED),
+                member.awaitsSpace(),
                 raft.parked(),
                 drain().isDrained(),
                 awaitsRestart,
@@ -115,6 +114,7 @@ record NodeReporter(
                 /* standby= */ config.settings().isStandby()
                         && !raft.configuration().isVoter(raft.self()),
                 /* unready= */ Optional.of(node.obstacle()).filter(reason -> !reason.isEmpty()),
+                conditions,
                 raft.configuration().isJoint(),
                 Optional.of(raft.transferTarget()).filter(id -> !id.isNone()).map(node::name),
                 members.describe(raft));
@@ -198,9 +198,20 @@ record NodeReporter(
     }
 
     @Override
+    public List<Condition> conditions() {
+        return member.all();
+    }
+
+    private static Optional<String> detail(List<Condition> conditions, ConditionCode kind) {
+        return conditions.stream()
+                .filter(condition -> condition.is(kind))
+                .map(Condition::detail)
+                .findAny();
+    }
+
+    @Override
     public boolean isDiskFull() {
-        return directory.filter(DataDirectory::lacksRoom).isPresent()
-                || (awaitsSpace.getAsBoolean() && diskBudget().isExhausted());
+        return detail(conditions(), ConditionCode.DISK_FULL).isPresent();
     }
 
     @Override

@@ -55,6 +55,8 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.node.threads.SerialTask;
 import io.raftlite.protocol.BackupHeader;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse.Condition;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Replica;
@@ -109,11 +111,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     /** Started by the first call of {@link #commonVersion}, which most programs never make. */
     private final Supplier<SerialTask> versionCheck;
 
-    /** Stays true: a follower that falls behind later still forwards requests. */
-    private volatile boolean hasCaughtUp;
-
-    private volatile boolean awaitsSpace;
-
+    private final MemberConditions conditions;
     private @Nullable NodeHandler handler;
 
     private RunningGroup(
@@ -157,22 +155,14 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         completer.setApplier(engine::applierThread);
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = config.group().isCatalog() ? Optional.empty() : host.backupSchedule(config);
+        FileMonitor files = new FileMonitor(config.name(), engine, lifecycle, directory);
+        this.conditions = new MemberConditions(host, engine, lifecycle, directory, schedule, files);
         // The catalog decides who founds its groups.
         boolean foundsAlone = !config.group().isRunTime()
                 && config.join().isEmpty()
                 && config.members().size() == 1;
         this.report = new NodeReporter(
-                this,
-                host,
-                config,
-                birth,
-                engine,
-                lifecycle,
-                this.machine,
-                directory,
-                schedule,
-                foundsAlone,
-                () -> awaitsSpace);
+                this, host, config, birth, engine, conditions, this.machine, directory, schedule, foundsAlone);
         this.member = new LocalMember(
                 config.name(),
                 report.digestVersion(),
@@ -188,10 +178,11 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
                 new MoveValidator(member, engine.transport()),
                 config.electionTimeout(),
                 !config.group().isPlain());
+        callContext.refuseReadsWhile(conditions::isOvertaken);
         Duration retryTimeout = config.settings().retryTimeout();
         this.calls = Calls.ofProgram(callContext, retryTimeout, completer, config.hasTokens());
         this.requests = Calls.ofRequests(callContext, config.electionTimeout().multipliedBy(2));
-        this.reads = new StateReads(this, this.machine, calls, completer, budgets.waiters());
+        this.reads = new StateReads(this, this.machine, calls, completer, budgets.waiters(), conditions::isOvertaken);
         this.hooks = new ApplicationHooks(
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
         BackupTrial trial = new BackupTrial(
@@ -233,6 +224,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         host.recovery().add(recoverable);
         lifecycle.onStop(() -> host.recovery().remove(recoverable));
         host.watchHeap(lifecycle, this::halt);
+        host.groupChecks().add(lifecycle, conditions);
         LeadershipDrain.Group drainable =
                 new LeadershipDrain.Group(config.group().name(), engine, callContext);
         host.drain().add(drainable);
@@ -257,8 +249,8 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
             registration.wake();
         }
         if (!config.settings().checkData().isZero()) {
-            ConsistencyMonitor data = new ConsistencyMonitor(
-                    member, config.settings().checkData(), backups::digest, this::haltForWrongData);
+            ConsistencyMonitor data =
+                    new ConsistencyMonitor(member, config.settings().checkData(), this::digest, this::haltForWrongData);
             everySecond(
                     "the check of its data", () -> data.isDue() && obstacle().isEmpty(), data::check);
         }
@@ -341,7 +333,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     }
 
     public CompletableFuture<Void> ready() {
-        return new ReadinessWaiter(engine, lifecycle, completer, () -> hasCaughtUp = true).await();
+        return new ReadinessWaiter(engine, lifecycle, completer, conditions::caughtUp).await();
     }
 
     public int commonVersion() {
@@ -379,7 +371,8 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     @Override
     public CompletableFuture<Optional<String>> digest(long index) {
-        return backups.digest(index);
+        return backups.digest(index)
+                .whenComplete((digest, failure) -> conditions.digested(failure == null && digest.isPresent(), failure));
     }
 
     @Override
@@ -481,13 +474,18 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     @Override
     public String obstacle() {
-        if (lifecycle.isAsked()) {
-            return lifecycle.cause().isPresent() ? "the node has halted" : "the node is about to stop";
+        List<Condition> reasons = conditions.unready();
+        if (reasons.isEmpty()) {
+            return "";
         }
-        if (engine.monitor().published().leader().isNone()) {
-            return "the node has no leader";
-        }
-        return hasCaughtUp ? "" : "the node is catching up";
+        // Anybody may ask whether a node is ready, and the cause of a halt may name files.
+        return reasons.get(0).is(ConditionCode.HALTED)
+                ? "the node has halted"
+                : reasons.get(0).detail();
+    }
+
+    public MemberConditions conditions() {
+        return conditions;
     }
 
     @Override
@@ -519,7 +517,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     }
 
     public void closeAtExit() {
-        ShutdownHook.run(config.name(), this::close, lifecycle.stopped());
+        ShutdownHook.run(config, this::close, lifecycle.stopped());
     }
 
     @Override
@@ -577,11 +575,6 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         engine.loop().execute(() -> {
             throw cause;
         });
-    }
-
-    /** Records for the status that this group has halted on a full disk, and that its node will open it again. */
-    public void markAwaitingSpace() {
-        awaitsSpace = true;
     }
 
     public GroupLifecycle lifecycle() {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -37,14 +38,24 @@ public final class StateReads {
     /** Created for the first waiter, which most groups never have. */
     private final Supplier<StateWaiters> waiters;
 
-    StateReads(ServedNode node, NodeStateMachine machine, Calls calls, FutureCompleter completer, ByteBudget memory) {
+    StateReads(
+            ServedNode node,
+            NodeStateMachine machine,
+            Calls calls,
+            FutureCompleter completer,
+            ByteBudget memory,
+            BooleanSupplier isOvertaken) {
         this.node = node;
         this.machine = machine;
         this.calls = calls;
         this.completer = completer;
         this.waiters = new Lazy<>(() -> {
             StateWaiters created = new StateWaiters(
-                    node, memory, machine::changedIndex, () -> node.calls().read(NodeStateMachine.BARRIER));
+                    node,
+                    memory,
+                    machine::changedIndex,
+                    () -> node.calls().read(NodeStateMachine.BARRIER),
+                    isOvertaken);
             machine.onChange(created::onChange);
             return created;
         });

@@ -106,6 +106,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
             new OutOfMemoryError("the heap of " + (plan.heapBytes() >> 20) + " MiB is used up");
 
     private final PeriodicChecks checks;
+    private final GroupChecks groupChecks;
     private final LeadershipDrain drain;
     private final NodeRecovery recovery;
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -140,6 +141,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         this.memory = new StateMemory(name, plan, new ResultFile(name, spool));
         plan.warning().ifPresent(warning -> logger.warn("{} [STATE] {}", name, warning));
         this.checks = new PeriodicChecks(background);
+        this.groupChecks = new GroupChecks(name, checks);
         this.drain = new LeadershipDrain(config, diskBudget, security.peers(), checks);
         this.recovery = new NodeRecovery(config, isPlain, staged, security.peers(), background);
         security.tokens()
@@ -267,6 +269,15 @@ public final class NodeHost implements EngineHost, AutoCloseable {
 
     public PeriodicChecks checks() {
         return checks;
+    }
+
+    public GroupChecks groupChecks() {
+        return groupChecks;
+    }
+
+    @Override
+    public void stallsChanged() {
+        groupChecks.stallsChanged();
     }
 
     public LeadershipDrain drain() {

@@ -1,24 +1,29 @@
 package io.raftlite.node.host;
 
+import io.raftlite.node.NodeConfig;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Closes nodes when the JVM ends, as after {@code SIGTERM} or Ctrl+C. */
 public final class ShutdownHook {
     private ShutdownHook() {}
 
+    /** Longer than the timeouts of the steps that usually wait, and shorter than the 30 s after which Kubernetes kills a process. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
     /**
      * Runs {@code close} when the JVM ends, unless it was closed before.
      *
      * @param closed completes when everything is closed, by any thread
      */
-    public static void run(String name, Runnable close, CompletableFuture<?> closed) {
+    public static void run(NodeConfig config, Runnable close, CompletableFuture<?> closed) {
         Thread hook = new Thread(
-                () -> {
+                () -> runWithTimeout(config, () -> {
                     close.run();
                     // The program's own thread may be closing it already: the JVM must wait for it, too.
                     await(closed);
-                },
-                "raft-exit-" + name);
+                }),
+                "raft-exit-" + config.name());
         try {
             Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException exiting) {
@@ -26,6 +31,22 @@ public final class ShutdownHook {
             return;
         }
         var unused = closed.whenComplete((nothing, failure) -> forget(hook));
+    }
+
+    /**
+     * Closes a node while the JVM ends, but gives up if that hangs, as on a frozen disk, or when nobody reads the log output. The data
+     * is safe without an orderly shutdown.
+     */
+    public static void runWithTimeout(NodeConfig config, Runnable close) {
+        Duration limit = TIMEOUT.plus(config.settings().drain())
+                .plus(config.electionTimeout().multipliedBy(4));
+        Thread closer = new Thread(close, "raft-close-" + config.name());
+        closer.start();
+        try {
+            closer.join(limit.toMillis());
+        } catch (InterruptedException stopNow) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     public static void await(CompletableFuture<?> closed) {

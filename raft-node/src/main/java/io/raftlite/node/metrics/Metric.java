@@ -9,6 +9,7 @@ enum Metric {
     TERM("raft_term", "Current term."),
     ROLE("raft_role", "1 for the current role of the node, 0 for the others.", "role"),
     HAS_LEADER("raft_has_leader", "Whether the node knows a leader: 1 or 0."),
+    CONDITION("raft_condition", "Always 1, for each condition that the node has now, such as apply-stalled.", "code"),
     LEADER_CHANGES("raft_leader_changes_total", "How often the node followed another leader, or led."),
     ELECTIONS(
             "raft_elections_total",

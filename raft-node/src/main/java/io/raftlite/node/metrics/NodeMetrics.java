@@ -16,6 +16,8 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.CompressedBody;
 import io.raftlite.node.http.CompressedBody.Part;
 import io.raftlite.node.http.ConnectionLimit;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -103,7 +105,9 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         addPeers(scrape, status, report);
         addMeters(scrape);
         addResources(scrape, node.resources());
-        scrape.add(Metric.DISK_FULL, report.isDiskFull());
+        List<StatusResponse.Condition> conditions = report.conditions();
+        conditions.forEach(condition -> scrape.add(Metric.CONDITION, true, condition.code()));
+        scrape.add(Metric.DISK_FULL, conditions.stream().anyMatch(condition -> condition.is(ConditionCode.DISK_FULL)));
         report.store().map(StoreReport::size).ifPresent(size -> {
             scrape.add(Metric.STORE_KEYS, size.keys());
             scrape.add(Metric.STORE_BYTES, size.bytes());

@@ -31,6 +31,8 @@ final class LogWorker {
 
         record MarkEnd() implements Work {}
 
+        record CheckFiles() implements Work {}
+
         record Halt(IOException cause) implements Work {}
 
         record End() implements Work {}
@@ -97,6 +99,8 @@ final class LogWorker {
                     }
                 } else if (work instanceof Work.Halt halt) {
                     throw halt.cause();
+                } else if (work instanceof Work.CheckFiles) {
+                    writer.checkFiles();
                 } else if (work instanceof Work.MarkEnd) {
                     sync();
                     end();

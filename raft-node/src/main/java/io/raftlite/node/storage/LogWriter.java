@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,6 +46,12 @@ final class LogWriter implements AutoCloseable {
 
         /** Writes the copied records from {@code offset} on to their segment, unless a checkpoint has done so. */
         void writeBack(Segment segment, long offset) throws IOException;
+
+        /** Verifies the next part of the shared log's own files, if that is due. */
+        void checkFiles() throws IOException;
+
+        /** Returns the damage of those files, with which no group could start. Thread-safe. */
+        Optional<String> damage();
     }
 
     /** A disk operation. */
@@ -58,15 +65,16 @@ final class LogWriter implements AutoCloseable {
     // A segment that stayed empty and the next one begin at the same position: the map returns the later one.
     private final TreeMap<Long, Segment> segmentsByPosition = new TreeMap<>();
     private final EntryIndex index;
+    private final LogCheck check;
     private Segment current;
     private final List<Ready.Persist> unsynced = new ArrayList<>();
     private ByteBuffer buffer = NO_BUFFER;
-    private @Nullable SharedLogHandle sharedLog;
+    private volatile @Nullable SharedLogHandle sharedLog;
     /** The result of {@link #beginSync}, until {@link #sync} consumes it. */
     private @Nullable CompletableFuture<Boolean> copied;
 
     private long fsyncNanos;
-    private long nextFileCheckNanos = System.nanoTime();
+    private volatile long nextFileCheckNanos = System.nanoTime();
     private long endPosition;
     private long writtenPosition;
     private long durablePosition;
@@ -86,6 +94,7 @@ final class LogWriter implements AutoCloseable {
     LogWriter(Disk disk, List<Segment> segments, EntryIndex index, long endPosition, SpareFiles spares) {
         this.disk = disk;
         this.index = index;
+        this.check = new LogCheck(disk);
         this.spares = spares;
         this.endPosition = endPosition;
         this.writtenPosition = endPosition;
@@ -355,6 +364,38 @@ final class LogWriter implements AutoCloseable {
             }
             nextFileCheckNanos = now + FILE_CHECK_NANOS;
         }
+    }
+
+    /** Requires the files, and verifies some of their durable records if that is due. */
+    void checkFiles() throws IOException {
+        requireFiles();
+        if (check.isDue()) {
+            verifyFiles();
+        }
+        SharedLogHandle shared = sharedLog;
+        if (shared != null) {
+            shared.checkFiles();
+        }
+    }
+
+    void verifyFiles() throws IOException {
+        try {
+            writeBack();
+        } catch (DiskFullException full) {
+            return;
+        }
+        check.step(segmentsByPosition, durablePosition);
+    }
+
+    /** Returns whether {@link #checkFiles} would do anything. Thread-safe. */
+    boolean isCheckDue() {
+        return System.nanoTime() - nextFileCheckNanos >= 0 || check.isDue();
+    }
+
+    /** Returns the damage that {@link #checkFiles} has found. Thread-safe. */
+    Optional<String> damage() {
+        SharedLogHandle shared = sharedLog;
+        return shared == null ? check.damage() : check.damage().or(shared::damage);
     }
 
     private void requireFile(String name) throws IOException {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,6 +150,20 @@ final class SharedLog {
             @Override
             public void writeBack(Segment segment, long offset) throws IOException {
                 SegmentWrite.writeAll(segment.file(), pending(segmentId(segment.header()), offset));
+            }
+
+            @Override
+            public void checkFiles() throws IOException {
+                synchronized (writer) {
+                    requireWorkingDisk();
+                    var unused = tryUnlessFull(writer::checkFiles);
+                    snapshots.check().step();
+                }
+            }
+
+            @Override
+            public Optional<String> damage() {
+                return writer.damage().or(snapshots.check()::damage).map(damage -> "in " + NAME + ", " + damage);
             }
 
             private SegmentId segmentId(SegmentHeader segment) {

@@ -50,7 +50,9 @@ public final class SnapshotFiles {
     private final Disk disk;
     private final Map<EntryId, Integer> pins = new ConcurrentHashMap<>();
     private final Set<EntryId> unopened = ConcurrentHashMap.newKeySet();
-    private EntryId latest;
+    private final SnapshotCheck check;
+    private volatile EntryId latest;
+    private EntryId lastSent = EntryId.ZERO;
     private long received;
     private volatile SnapshotFormat.@Nullable Writer saving;
     private volatile Throttle throttle = bytes -> {};
@@ -66,6 +68,11 @@ public final class SnapshotFiles {
         this.disk = disk;
         this.latest = latest;
         this.unopened.add(latest);
+        this.check = new SnapshotCheck(disk, () -> this.latest);
+    }
+
+    public SnapshotCheck check() {
+        return check;
     }
 
     /** Sets the rate limit for own snapshots; by default there is none. */
@@ -261,6 +268,11 @@ public final class SnapshotFiles {
 
     /** Opens a snapshot's file for sending; the bytes stay available even if it is deleted meanwhile. */
     public synchronized Optional<Outgoing> outgoing(EntryId last) throws IOException {
+        if (last.equals(lastSent)) {
+            // A peer that finds a snapshot damaged only asks for it again.
+            check.suspect();
+        }
+        lastSent = last;
         String name = SnapshotFormat.fileName(last);
         if (!disk.list().contains(name)) {
             return Optional.empty();

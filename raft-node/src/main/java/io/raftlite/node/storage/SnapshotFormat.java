@@ -91,6 +91,32 @@ final class SnapshotFormat {
         }
     }
 
+    /**
+     * How far a file has been verified.
+     *
+     * @param tag that of the file, because another one with the same name is verified from its start
+     */
+    record Verified(String tag, long position, long blocks, boolean isWhole) {
+
+        static final Verified NOTHING = new Verified("", 0, 0, false);
+    }
+
+    /** Verifies about {@code maxBytes} more of a file; throws a {@link StorageException} with the position of any damage. */
+    static Verified verify(Disk.File file, String name, Verified before, long maxBytes) throws IOException {
+        String tag = readHeader(file, name).tag();
+        Reader reader = new Reader(file, name);
+        if (tag.equals(before.tag)) {
+            reader.position = before.position;
+            reader.blocks = before.blocks;
+        }
+        long limit = reader.position + maxBytes;
+        boolean isWhole = false;
+        while (!isWhole && reader.position < limit) {
+            isWhole = reader.next() == null;
+        }
+        return new Verified(tag, reader.position, reader.blocks, isWhole);
+    }
+
     private static StorageException damaged(String name, long offset, String what) {
         return new StorageException(name + " is damaged at offset " + offset + ": " + what);
     }

@@ -182,6 +182,28 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         }
     }
 
+    /**
+     * Lets the log verify a part of its files, and halt if one is gone. Returns at once, with the most bytes that this usually reads.
+     * Thread-safe.
+     */
+    public long checkFiles() {
+        if (!writer.isCheckDue()) {
+            return 0;
+        }
+        // Checks must not pile up on a disk that hangs.
+        LogWorker.Work check = new LogWorker.Work.CheckFiles();
+        if (!queue.contains(check)) {
+            queue.add(check);
+            schedule();
+        }
+        return LogCheck.STEP_BYTES;
+    }
+
+    /** Returns the damage that {@link #checkFiles} has found in the identity or a segment. Thread-safe. */
+    public Optional<String> damage() {
+        return writer.damage();
+    }
+
     @Override
     public void persist(Ready.Persist persist) {
         add(new LogWorker.Work.Write(persist));

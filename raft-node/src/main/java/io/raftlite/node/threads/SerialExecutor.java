@@ -19,6 +19,7 @@ public final class SerialExecutor implements Executor {
     private boolean wasSlow;
     private @Nullable Runnable cleanup;
     private volatile @Nullable Thread thread;
+    private volatile long runSinceNanos;
 
     /**
      * Creates the executor. After a slow task it uses a dedicated thread of {@link SharedThreads}, until its tasks are quick
@@ -66,7 +67,8 @@ public final class SerialExecutor implements Executor {
 
     /** Runs tasks for one time slice, and then yields the thread to other groups. */
     private void run() {
-        long endNanos = System.nanoTime() + SharedThreads.TIME_SLICE.toNanos();
+        runSinceNanos = System.nanoTime();
+        long endNanos = runSinceNanos + SharedThreads.TIME_SLICE.toNanos();
         try {
             for (Runnable task = next(endNanos); task != null; task = next(endNanos)) {
                 task.run();
@@ -99,6 +101,11 @@ public final class SerialExecutor implements Executor {
     /** Returns the thread that runs a task now; null if none does. */
     public @Nullable Thread thread() {
         return thread;
+    }
+
+    /** Returns about how long the current task has run; 0 if there is none. */
+    public long busyNanos() {
+        return thread == null ? 0 : System.nanoTime() - runSinceNanos;
     }
 
     /** Drops the tasks that have not begun. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -41,6 +42,9 @@ public final class SharedThreads implements Executor {
     private final List<Worker> workers = new ArrayList<>();
 
     private boolean isCheckScheduled;
+
+    /** When a thread first failed to start since a task was last taken; empty if none has. */
+    private volatile OptionalLong starvedSinceNanos = OptionalLong.empty();
 
     /** The thread that runs a {@link #batch} starts no worker before its end. */
     private final ThreadLocal<Boolean> isInBatch = ThreadLocal.withInitial(() -> false);
@@ -89,6 +93,12 @@ public final class SharedThreads implements Executor {
         }
     }
 
+    /** Returns how long tasks have waited because no thread can be started; 0 if none do. */
+    public long starvedNanos() {
+        OptionalLong since = starvedSinceNanos;
+        return since.isPresent() ? System.nanoTime() - since.getAsLong() : 0;
+    }
+
     /** From now on, threads end as soon as they are idle. Tasks are still accepted. */
     public void endIdle() {
         threads.setKeepAliveTime(0, TimeUnit.SECONDS);
@@ -118,6 +128,9 @@ public final class SharedThreads implements Executor {
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
             synchronized (this) {
                 workers.remove(worker);
+                if (starvedSinceNanos.isEmpty() && !tasks.isEmpty()) {
+                    starvedSinceNanos = OptionalLong.of(System.nanoTime());
+                }
                 scheduleCheck();
             }
         }
@@ -170,6 +183,9 @@ public final class SharedThreads implements Executor {
                 if (tasks.isEmpty() || !workers.contains(this)) {
                     workers.remove(this);
                     return null;
+                }
+                if (starvedSinceNanos.isPresent()) {
+                    starvedSinceNanos = OptionalLong.empty();
                 }
                 hasBegun = true;
                 sinceNanos = System.nanoTime();

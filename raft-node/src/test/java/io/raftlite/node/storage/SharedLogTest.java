@@ -13,6 +13,7 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -508,5 +509,37 @@ class SharedLogTest {
         } catch (IOException failure) {
             assertThat(failure).hasStackTraceContaining("CrashedException");
         }
+    }
+
+    @Test
+    void a_running_group_finds_damage_in_its_checkpointed_records_and_in_the_shared_log() throws IOException {
+        Node node = new Node();
+        Group damaged = node.groups.get("a");
+        writeIdentity(damaged.disk, Node.logId("a"));
+        writeIdentity(node.disk, 1);
+        damaged.append(100);
+        damaged.sync();
+        assertThat(node.shared.checkpoint()).isEmpty();
+        LogWriter other = node.groups.get("b").log.writer();
+
+        damaged.disk
+                .open(SegmentHeader.fileName(1))
+                .write(SegmentHeader.BYTES + 20, ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
+        damaged.log.writer().verifyFiles();
+        assertThat(damaged.log.writer().damage()).get().asString().contains("is damaged at offset");
+        assertThat(other.damage()).isEmpty();
+
+        node.damage(20, 24);
+        node.writer.verifyFiles();
+        assertThat(other.damage())
+                .get()
+                .asString()
+                .startsWith("in shared-log, ")
+                .contains("is damaged at offset");
+    }
+
+    private static void writeIdentity(Disk disk, long logId) throws IOException {
+        disk.create(IdentityFile.NAME)
+                .write(0, StandardCharsets.UTF_8.encode(new IdentityFile(SharedLog.BIRTH, logId).encode()));
     }
 }
