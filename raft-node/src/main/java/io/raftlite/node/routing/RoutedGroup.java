@@ -11,6 +11,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import okio.ByteString;
@@ -114,10 +115,17 @@ public final class RoutedGroup implements AutoCloseable {
 
         @Override
         public CompletableFuture<Applied> poll(Applied last, Duration wait) {
-            CompletableFuture<Applied> poll = context.targets().stream()
-                    .findFirst()
-                    .map(target -> target.poll(query, last.index(), wait))
-                    .orElseGet(() -> CompletableFuture.failedFuture(new NotServedException(false)));
+            List<Target> targets = context.targets();
+            if (targets.isEmpty()) {
+                return completer.relay(CompletableFuture.failedFuture(new NotServedException(false)));
+            }
+            CompletableFuture<Applied> poll = targets.get(0).poll(query, last.index(), wait);
+            var unused = poll.whenComplete((found, failure) -> {
+                // The wait itself cancels its poll when it ends, which says nothing about the member.
+                if (!poll.isCancelled()) {
+                    context.avoid(targets.get(0), failure);
+                }
+            });
             return ConditionWait.canceling(poll, completer.relay(poll));
         }
 

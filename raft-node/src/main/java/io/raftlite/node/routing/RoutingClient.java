@@ -11,9 +11,12 @@ import io.raftlite.protocol.Forwarding;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -39,6 +42,8 @@ public final class RoutingClient implements AutoCloseable {
     /** The buffers of the connection of a long poll. */
     private static final int POLL_BYTES = 16 << 10;
 
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
+
     /** A response that was read completely. */
     record Received(int status, Headers headers, ByteBuffer body) {
         String header(String name) {
@@ -48,6 +53,9 @@ public final class RoutingClient implements AutoCloseable {
 
     /** A client for each host and port, with its own queue. All share the threads and connections of {@link #polls}. */
     private final Map<String, OkHttpClient> requests = new ConcurrentHashMap<>();
+
+    /** The open polls at each node, by the address at which its process is probed. Guarded by itself. */
+    private final Map<HttpUrl, Set<Future<?>>> openPolls = new HashMap<>();
 
     private final OkHttpClient polls;
     private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
@@ -105,7 +113,52 @@ public final class RoutingClient implements AutoCloseable {
             memory.close();
             pollSlots.release();
         });
+        watch(
+                request.build()
+                        .url()
+                        .newBuilder()
+                        .encodedPath("/livez")
+                        .query(null)
+                        .build(),
+                response);
         return response;
+    }
+
+    /**
+     * Cancels a poll if its node stops responding. A paused process keeps its connections, and would look like a quiet group until
+     * the poll ends. One probe serves all polls at a node, and wakes no group.
+     */
+    private void watch(HttpUrl probe, CompletableFuture<?> poll) {
+        Set<Future<?>> atNode;
+        synchronized (openPolls) {
+            if (!openPolls.containsKey(probe)) {
+                probeLater(probe);
+            }
+            atNode = openPolls.computeIfAbsent(probe, first -> ConcurrentHashMap.newKeySet());
+            atNode.add(poll);
+        }
+        var unused = poll.whenComplete((received, failure) -> atNode.remove(poll));
+    }
+
+    private void probeLater(HttpUrl probe) {
+        Timer.OF_NODES.after(PROBE_INTERVAL.toNanos(), () -> probe(probe));
+    }
+
+    private void probe(HttpUrl probe) {
+        List<Future<?>> open;
+        synchronized (openPolls) {
+            open = List.copyOf(openPolls.getOrDefault(probe, Set.of()));
+            if (open.isEmpty()) {
+                openPolls.remove(probe);
+                return;
+            }
+        }
+        var unused = send(request(probe.toString())).whenComplete((received, failure) -> {
+            probeLater(probe);
+            if (failure != null) {
+                open.forEach(poll -> poll.cancel(false));
+            }
+        });
     }
 
     private CompletableFuture<Received> send(OkHttpClient client, Request.Builder request, Duration limit) {

@@ -142,7 +142,8 @@ final class RoutingContext implements CallContext {
         });
     }
 
-    private void avoid(Target target, @Nullable Throwable failure) {
+    /** Lets the other members go first, if this one has failed to serve a call. */
+    void avoid(Target target, @Nullable Throwable failure) {
         if (failure != null
                 && target instanceof RemoteTarget
                 && !(Calls.reason(failure) instanceof RaftException.Rejected)) {
