@@ -91,10 +91,11 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
                 .orElse(0L);
     }
 
-    /** Returns how many of the voters that follow the leader may fail before the cluster takes no more commands. */
+    /** Returns how many of the voters that follow the leader, and do not stall, may fail before the cluster takes no more commands. */
     public int tolerates() {
         List<NodeStatus> voters = nodes.stream().filter(NodeStatus::voter).toList();
         int working = (int) voters.stream()
+                .filter(node -> !NodeStatuses.isStalled(node))
                 .filter(node -> node.isVouchedFor()
                         || leader().filter(leading -> node.reachable() && Diagnosis.follows(node, leading))
                                 .isPresent())

@@ -23,7 +23,7 @@ import java.net.URI;
  * @param leaderId the id of the leader that it knows; empty if it knows none
  * @param refusal why messages between it and the leader are refused, as the leader reports; empty if they are not
  * @param diskFull whether its disk is full
- * @param underWay the progress of a snapshot that it saves or receives, why commands were slow there within the last
+ * @param underWay why it stalls, the progress of a snapshot that it saves or receives, why commands were slow there within the last
  *     minute, or why it does not vote yet, in words; empty for none
  * @param version the release of its program; empty if it does not respond
  */

@@ -20,12 +20,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the problems of a cluster, worst first, in its nodes' reports. Every display of cluster health uses it. */
+/** Turns the {@link GroupState} of a cluster into problems and advice, worst first. Every display of cluster health uses it. */
 public final class Diagnosis {
-    /** A follower learns of a commit with the next message, so it is always a few entries behind. */
-    private static final long UP_TO_DATE_LAG = 100;
-
     private static final String FREE_SPACE = "free space there; the nodes then resume by themselves";
+    private static final String AFTER_QUORUM =
+            "first do what is said about the quorum; no member can be changed without one";
     private static final String READ_LOG = ", and read its log";
 
     /**
@@ -52,7 +51,8 @@ public final class Diagnosis {
     private final List<StatusReport> reports;
     private final List<Member> members;
     private final List<Finding> findings = new ArrayList<>();
-    private boolean isServing;
+    private final GroupState state;
+    private final QuorumState quorum;
 
     private Diagnosis(
             ClusterStatus status,
@@ -70,6 +70,8 @@ public final class Diagnosis {
         this.leader = status.leader();
         this.reports = reports;
         this.members = members;
+        this.state = new GroupState(status, reports, members);
+        this.quorum = state.quorum();
         examineQuorum();
         if (!awaitingRestart.isEmpty()) {
             // These nodes look lost or foreign until then, and the advice for that would give up their data.
@@ -77,7 +79,7 @@ public final class Diagnosis {
             findings.add(RecoveryFindings.of(awaitingRestart, reports));
             return;
         }
-        if (status.nodes().stream().anyMatch(NodeStatus::reachable)) {
+        if (quorum != QuorumState.NO_RESPONSE) {
             // A refusal never ends by itself, and may mean that the node has the only copy of some data.
             status.nodes().stream()
                     .filter(node -> groupContext
@@ -126,7 +128,7 @@ public final class Diagnosis {
     }
 
     private Health health() {
-        return !isServing
+        return !isServing()
                 ? Health.UNAVAILABLE
                 : findings.stream().anyMatch(Finding::isProblem) ? Health.DEGRADED : Health.HEALTHY;
     }
@@ -172,94 +174,112 @@ public final class Diagnosis {
         findings.add(Findings.of(false, what, Advice.of(advice)));
     }
 
+    /** Returns whether the group takes commands. Only then may advice change its members. */
+    private boolean isServing() {
+        return quorum == QuorumState.SERVING;
+    }
+
     private void examineQuorum() {
-        List<NodeStatus> voters =
-                status.nodes().stream().filter(NodeStatus::voter).toList();
-        List<NodeStatus> distant =
-                status.nodes().stream().filter(NodeStatus::isVouchedFor).toList();
-        List<NodeStatus> down = voters.stream()
-                .filter(node -> node.isHalted() || (!node.reachable() && !node.isVouchedFor()))
-                .toList();
-        List<NodeStatus> full = voters.stream().filter(NodeStatus::diskFull).toList();
-        List<NodeStatus> refused =
-                voters.stream().filter(node -> hasLostData(node, members)).toList();
-        List<NodeStatus> halted = voters.stream().filter(NodeStatus::isHalted).toList();
-        int quorum = voters.size() / 2 + 1;
-        int responding = voters.size() - down.size();
-        String count = responding + " of " + voters.size() + " voters respond, " + quorum + " are needed";
-        if (status.nodes().stream().noneMatch(NodeStatus::reachable)) {
-            Optional<NodeStatus> running = status.nodes().stream()
-                    .filter(node -> UnreachableReason.of(node) != UnreachableReason.STOPPED)
-                    .findFirst();
-            problem(
-                    running.map(node -> UnreachableReason.of(node).summary(node))
-                                    .orElse("no node responds") + ": "
-                            + status.nodes().stream()
-                                    .map(node -> name(node) + ": " + node.problem())
-                                    .collect(Collectors.joining("; ")),
-                    running.map(node -> UnreachableReason.of(node).advice())
-                            .orElse(Advice.of("start the nodes, or give other addresses: ", Advice.ENDPOINTS)));
-        } else if (responding < quorum && !halted.isEmpty()) {
-            problem(
-                    "the quorum is lost: " + halted.size() + " of " + voters.size() + " voters "
-                            + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
-                            + haltReason(halted.get(0)),
-                    down.stream().allMatch(this::awaitsSpace) ? FREE_SPACE : "fix the cause, and " + startAdvice(down));
-        } else if (responding < quorum && leader.isEmpty() && !moved().isEmpty()) {
-            problem(
-                    "the quorum is lost: " + count + ", and "
-                            + moved().stream().map(StatusReport::name).collect(Collectors.joining(" and "))
-                            + " has another address now",
-                    "if the others have moved, too, restart each with the new addresses in --peers; if not, "
-                            + startAdvice(down));
-        } else if (responding < quorum) {
-            problem(
-                    leader.map(node -> node.name() + " leads without a quorum: ")
-                                    .orElse("the quorum is lost: ")
-                            + count,
-                    startAdvice(down));
-            remark(
-                    "the others can continue without " + names(down) + ", but lose what only these have",
-                    "only if their disks are lost: ",
-                    recovery(down));
-        } else if (leader.isEmpty() && responding - full.size() < quorum) {
-            problem("there is no leader, because the disk is full at " + names(full), FREE_SPACE);
-        } else if (leader.isEmpty() && responding - refused.size() < quorum) {
-            problem(
-                    "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
-                    down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
-                    "; if that is impossible: ",
-                    recovery(Stream.concat(down.stream(), refused.stream()).toList()));
-        } else if (leader.isEmpty() && moved().size() > 1) {
-            problem(
-                    "there is no leader, because several members have other addresses now, and do not find each other",
-                    "restart each of them with the new ones: --peers "
-                            + moved().stream()
-                                    .map(node -> node.id() + "=" + node.ownUrl())
-                                    .collect(Collectors.joining(",")));
-        } else if (leader.isEmpty()) {
-            problem(
-                    "there is no leader, although enough voters respond: " + responding + " of " + voters.size(),
-                    "check again in a moment, because an election may be in progress; if there is still no leader,"
-                            + " check that the nodes can reach each other");
-        } else {
-            isServing = true;
-            if (!distant.isEmpty()) {
-                remark(
-                        "the cluster takes commands, but this program cannot reach " + names(distant),
-                        "to examine all members, run this on a machine that can reach them");
-            } else if (!down.isEmpty() && responding == quorum && groupContext.isEmpty()) {
+        List<NodeStatus> down = state.down();
+        switch (quorum) {
+            case NO_RESPONSE -> adviseWithoutResponse();
+            case HALTED -> adviseHalted(state.voters(NodeStatus::isHalted), down);
+            case LOST_AFTER_MOVE ->
                 problem(
-                        "the quorum is at risk: " + count + "; one more failure stops the cluster",
-                        startAdvice(down) + ", or replace it: ",
-                        change.replace(down.get(0).id()));
-            }
+                        "the quorum is lost: " + count() + ", and "
+                                + state.moved().stream().map(StatusReport::name).collect(Collectors.joining(" and "))
+                                + " has another address now",
+                        "if the others have moved, too, restart each with the new addresses in --peers; if not, "
+                                + startAdvice(down));
+            case LOST -> adviseLost(down);
+            case DISKS_FULL ->
+                problem(
+                        "there is no leader, because the disk is full at " + names(state.voters(NodeStatus::diskFull)),
+                        FREE_SPACE);
+            case DATA_LOST -> adviseLostData(state.voters(state::hasLostData), down);
+            case MOVED ->
+                problem(
+                        "there is no leader, because several members have other addresses now, and do not find each other",
+                        "restart each of them with the new ones: --peers "
+                                + state.moved().stream()
+                                        .map(node -> node.id() + "=" + node.ownUrl())
+                                        .collect(Collectors.joining(",")));
+            case ELECTING ->
+                problem(
+                        "there is no leader, although enough voters respond: " + responding(),
+                        "check again in a moment, because an election may be in progress; if there is still no leader,"
+                                + " check that the nodes can reach each other");
+            case SERVING -> adviseServing(down);
         }
     }
 
-    /** Returns whether the members of a group refuse a node because its data is lost or old. */
-    static boolean hasLostData(NodeStatus node, List<Member> members) {
-        return members.stream().anyMatch(member -> member.id().equals(node.id()) && MemberLists.hasLostData(member));
+    private String responding() {
+        return (state.voterCount() - state.down().size()) + " of " + state.voterCount();
+    }
+
+    private String count() {
+        return responding() + " voters respond, " + state.neededVoters() + " are needed";
+    }
+
+    private void adviseWithoutResponse() {
+        String reasons = status.nodes().stream()
+                .map(node -> name(node) + ": " + node.problem())
+                .collect(Collectors.joining("; "));
+        List<NodeStatus> down = status.nodes().stream()
+                .filter(node -> UnreachableReason.of(node).isSilent())
+                .toList();
+        Optional<NodeStatus> running = status.nodes().stream()
+                .filter(node -> UnreachableReason.of(node) != UnreachableReason.STOPPED)
+                .findFirst();
+        if (running.isEmpty()) {
+            problem("no node responds: " + reasons, "start the nodes, or give other addresses: ", Advice.ENDPOINTS);
+        } else if (state.of(running.get()) == MemberState.NOT_OPENED && !down.isEmpty()) {
+            problem("no node that responds has the group: " + reasons, startAdvice(down) + ", where it may be");
+        } else {
+            UnreachableReason reason = UnreachableReason.of(running.get());
+            problem(reason.summary(running.get()) + ": " + reasons, reason.advice());
+        }
+    }
+
+    private void adviseHalted(List<NodeStatus> halted, List<NodeStatus> down) {
+        problem(
+                "the quorum is lost: " + halted.size() + " of " + state.voterCount() + " voters "
+                        + (halted.size() == 1 ? "has" : "have") + " halted, " + name(halted.get(0)) + " with: "
+                        + haltReason(halted.get(0)),
+                down.stream().allMatch(this::awaitsSpace) ? FREE_SPACE : "fix the cause, and " + startAdvice(down));
+    }
+
+    private void adviseLost(List<NodeStatus> down) {
+        problem(
+                leader.map(node -> node.name() + " leads without a quorum: ").orElse("the quorum is lost: ") + count(),
+                startAdvice(down));
+        remark(
+                "the others can continue without " + names(down) + ", but lose what only these have",
+                "only if their disks are lost: ",
+                recovery(down));
+    }
+
+    private void adviseLostData(List<NodeStatus> refused, List<NodeStatus> down) {
+        problem(
+                "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
+                down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
+                "; if that is impossible: ",
+                recovery(Stream.concat(down.stream(), refused.stream()).toList()));
+    }
+
+    private void adviseServing(List<NodeStatus> down) {
+        List<NodeStatus> distant =
+                status.nodes().stream().filter(NodeStatus::isVouchedFor).toList();
+        if (!distant.isEmpty()) {
+            remark(
+                    "the cluster takes commands, but this program cannot reach " + names(distant),
+                    "to examine all members, run this on a machine that can reach them");
+        } else if (!down.isEmpty() && state.spareVoters() == 0 && groupContext.isEmpty()) {
+            problem(
+                    "the quorum is at risk: " + count() + "; one more failure stops the cluster",
+                    startAdvice(down) + ", or replace it: ",
+                    change.replace(down.get(0).id()));
+        }
     }
 
     /** A recovery needs every member that is not called lost, so the learners that are down count too. */
@@ -288,20 +308,11 @@ public final class Diagnosis {
     }
 
     private boolean awaitsSpace(NodeStatus node) {
-        return report(node).filter(own -> own.response().awaitsSpace()).isPresent();
+        return state.has(node, own -> own.response().awaitsSpace());
     }
 
     private String haltReason(NodeStatus node) {
-        return report(node).map(StatusReport::halted).orElse("its log says why");
-    }
-
-    /** Returns the nodes whose own addresses differ from those in the configuration. */
-    private List<StatusReport> moved() {
-        return reports.stream()
-                .filter(report -> members.stream()
-                        .anyMatch(member ->
-                                member.id().equals(report.id()) && !member.url().equals(report.ownUrl())))
-                .toList();
+        return state.report(node).map(StatusReport::halted).orElse("its log says why");
     }
 
     private static String names(List<NodeStatus> nodes) {
@@ -314,35 +325,41 @@ public final class Diagnosis {
     }
 
     private void examineNode(NodeStatus node) {
-        String name = node.name();
-        if (node.problem().startsWith(NodeStatuses.LEFT_BEHIND)) {
-            problem(
-                    name(node) + " " + node.problem(),
-                    "stop it, and keep its directory; to add it as a new member, start it with --join and a new --data"
-                            + " directory");
-            return;
+        MemberState own = state.of(node);
+        switch (own) {
+            case LEFT_BEHIND ->
+                problem(
+                        name(node) + " " + node.problem(),
+                        "stop it, and keep its directory; to add it as a new member, start it with --join and a new --data"
+                                + " directory");
+            case FOREIGN ->
+                problem(
+                        name(node) + " " + node.problem(),
+                        "leave it out of ",
+                        Advice.ENDPOINTS,
+                        "; to move it to this cluster, remove it from its own cluster first, then start it with --join and a"
+                                + " new --data directory; keep the old directory");
+            case HALTED ->
+                problem(
+                        name(node) + " has halted: " + haltReason(node),
+                        awaitsSpace(node)
+                                ? "free space on its disk; it then resumes by itself"
+                                : "fix the cause, and restart it; its log has more");
+            case NOT_OPENED, DISTANT, DOWN -> {
+                adviseSilent(node, own);
+                examineRefusal(node);
+            }
+            default -> {
+                examineResources(node);
+                adviseRunning(node, own);
+            }
         }
-        if (NodeStatuses.isForeign(node)) {
-            problem(
-                    name(node) + " " + node.problem(),
-                    "leave it out of ",
-                    Advice.ENDPOINTS,
-                    "; to move it to this cluster, remove it from its"
-                            + " own cluster first, then start it with --join and a new --data directory; keep the"
-                            + " old directory");
-            return;
-        }
-        if (node.isHalted()) {
-            problem(
-                    name(node) + " has halted: " + haltReason(node),
-                    awaitsSpace(node)
-                            ? "free space on its disk; it then resumes by itself"
-                            : "fix the cause, and restart it; its log has more");
-            return;
-        }
-        if (UnreachableReason.of(node) == UnreachableReason.NOT_OPENED) {
-            problem(name(node) + " runs, but has not opened the group", UnreachableReason.NOT_OPENED.advice());
-        } else if (!node.reachable() && !node.isVouchedFor()) {
+    }
+
+    private void adviseSilent(NodeStatus node, MemberState own) {
+        if (own == MemberState.NOT_OPENED) {
+            problem(name(node) + " runs, but has not opened the group", UnreachableReason.NOT_OPENED_BY_MEMBER);
+        } else if (own == MemberState.DOWN) {
             boolean isDistant = status.nodes().stream().anyMatch(NodeStatus::isVouchedFor);
             problem(
                     name(node) + " does not respond"
@@ -351,15 +368,19 @@ public final class Diagnosis {
                                     .orElse(": " + node.problem()),
                     UnreachableReason.of(node).advice());
         }
+    }
+
+    private void examineResources(NodeStatus node) {
+        String name = node.name();
         if (node.diskFull() && groupContext.isEmpty()) {
             findings.add(NodeFindings.fullDisk(
-                    name, report(node).map(StatusReport::directory).orElse("")));
+                    name, state.report(node).map(StatusReport::directory).orElse("")));
         }
         if (node.problem().equals(NodeStatuses.TOO_SMALL)) {
             problem(
                     "the heap of " + name + " is too small for the store, so it gets no vote",
                     "restart it with as large a heap as the voters have: java -Xmx");
-        } else if (node.reachable() && !node.problem().isEmpty()) {
+        } else if (!node.problem().isEmpty()) {
             problem(
                     node.problem().equals(NodeStatuses.MEMORY_SCARCE)
                             ? "the store is nearly full, so " + name
@@ -367,53 +388,70 @@ public final class Diagnosis {
                             : "the store has reached the memory limit of " + name + " or of another member",
                     "delete keys, or restart every node with a larger heap: java -Xmx");
         }
-        if (!node.refusal().isEmpty()) {
+    }
+
+    private void examineRefusal(NodeStatus node) {
+        if (node.refusal().isEmpty()) {
+            return;
+        }
+        String what = "messages to or from " + name(node) + " are refused: " + node.refusal();
+        if (!state.hasLostData(node)) {
+            problem(what, "do what this sentence says; the log of " + node.name() + " has more");
+        } else if (isServing()) {
             problem(
-                    "messages to or from " + name(node) + " are refused: " + node.refusal(),
-                    hasLostData(node, members)
-                            ? Advice.of(
-                                    "to remove it and add it again: ",
-                                    change.remove(node.id()),
-                                    ", then ",
-                                    change.add(node.id(), node.url().toString()))
-                            : "do what this sentence says; the log of " + name + " has more");
-        } else if (node.reachable()) {
-            examineRole(node);
+                    what,
+                    "to remove it and add it again: ",
+                    change.remove(node.id()),
+                    ", then ",
+                    change.add(node.id(), node.url().toString()));
+        } else {
+            problem(what, AFTER_QUORUM);
         }
     }
 
-    private Optional<StatusReport> report(NodeStatus node) {
-        return reports.stream().filter(own -> own.id().equals(node.id())).findFirst();
-    }
-
-    private void examineRole(NodeStatus node) {
-        Optional<StatusReport> report = report(node);
-        String unready = report.flatMap(own -> own.response().unready()).orElse("");
+    private void adviseRunning(NodeStatus node, MemberState own) {
         String name = node.name();
-        if (leader.isPresent() && node.role().equals(NodeStatuses.REMOVED)) {
-            problem(
-                    name(node) + " was removed, but still runs",
-                    change.retire(node.id()),
-                    ", or add it again: ",
-                    change.add(node.id(), node.url().toString()));
-        } else if (report.filter(own -> own.response().parked()).isPresent()) {
-            problem(
-                    name + " is parked: it takes no part in elections",
-                    "check whether it was removed: ",
-                    change.list(),
-                    "; if so, ",
-                    change.retire(node.id()));
-        } else if (leader.isPresent() && !follows(node, leader.get())) {
-            problem(
-                    name + " does not follow the leader " + leader.get().name() + ": it is a " + node.role()
-                            + " in term " + node.term(),
-                    "check its connection to " + leader.get().name() + READ_LOG);
-        } else if (leader.isPresent() && !unready.isEmpty()) {
-            problem(name + " is not ready: " + unready, "check its connection to the leader" + READ_LOG);
-        } else if (status.lag(node) > UP_TO_DATE_LAG && !NodeStatuses.isCatchingUp(node)) {
-            problem(
-                    name(node) + " is " + status.lag(node) + " entries behind",
-                    "wait; if it does not catch up, check its disk and its network");
+        String leaderName = leader.map(NodeStatus::name).orElse("");
+        switch (own) {
+            case REFUSED -> examineRefusal(node);
+            case JOINING ->
+                problem(
+                        name(node) + " waits to become a member",
+                        isServing() ? "wait; if it stays so, its log says why" : AFTER_QUORUM);
+            case REMOVED ->
+                problem(
+                        name(node) + " was removed, but still runs",
+                        change.retire(node.id()),
+                        isServing()
+                                ? Advice.of(
+                                        ", or add it again: ",
+                                        change.add(node.id(), node.url().toString()))
+                                : "");
+            case PARKED ->
+                problem(
+                        name + " is parked: it takes no part in elections",
+                        "check whether it was removed: ",
+                        change.list(),
+                        "; if so, ",
+                        change.retire(node.id()));
+            case STALLED -> state.report(node).map(ConditionFindings::ofStalls).ifPresent(findings::addAll);
+            case NOT_FOLLOWING ->
+                problem(
+                        name + " does not follow the leader " + leaderName + ": it is a " + node.role() + " in term "
+                                + node.term(),
+                        "check its connection to " + leaderName + READ_LOG);
+            case UNREADY ->
+                problem(
+                        name + " is not ready: "
+                                + state.report(node)
+                                        .flatMap(report -> report.response().unready())
+                                        .orElse(""),
+                        node.diskFull() ? FREE_SPACE : "check its connection to the leader" + READ_LOG);
+            case BEHIND ->
+                problem(
+                        name(node) + " is " + status.lag(node) + " entries behind",
+                        "wait; if it does not catch up, check its disk and its network");
+            default -> {}
         }
     }
 
@@ -437,9 +475,12 @@ public final class Diagnosis {
                         "leave it out of ",
                         Advice.ENDPOINTS);
             }
-            findings.addAll(NodeFindings.of(report));
+            findings.addAll(ConditionFindings.ofFailures(report));
+            findings.addAll(NodeFindings.ofProxies(report));
         }
-        members.forEach(this::examineMember);
+        if (isServing()) {
+            members.forEach(this::examineMember);
+        }
         if (groupContext.isEmpty()) {
             findings.addAll(NodeFindings.ofMachines(reports));
         }
@@ -459,12 +500,10 @@ public final class Diagnosis {
                 .map(Diagnosis::name)
                 .findFirst()
                 .orElse(id);
-        if (leader.isPresent()) {
-            moved().stream()
-                    .filter(report -> report.id().equals(id))
-                    .forEach(moved -> problem(
-                            name + " has another address now: " + moved.ownUrl(), change.move(id, moved.ownUrl())));
-        }
+        state.moved().stream()
+                .filter(report -> report.id().equals(id))
+                .forEach(moved ->
+                        problem(name + " has another address now: " + moved.ownUrl(), change.move(id, moved.ownUrl())));
         if (member.installing()) {
             remark(name + " is receiving a snapshot", "wait until it is complete");
         }
@@ -524,6 +563,9 @@ public final class Diagnosis {
                     "a change of members is not complete: the configuration is still joint",
                     "start the members that do not respond: the change needs a majority of the old and of the new"
                             + " members");
+        }
+        if (!isServing()) {
+            return;
         }
         long voters = members.stream().filter(Member::isVoter).count();
         if (voters == 1 && reports.stream().anyMatch(report -> report.recoveries() > 0)) {

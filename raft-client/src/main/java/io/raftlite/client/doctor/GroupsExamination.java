@@ -51,14 +51,14 @@ public final class GroupsExamination {
         this.overview = overview;
         this.surveys = surveys;
         for (Survey survey : surveys.values()) {
+            GroupState state = new GroupState(
+                    survey.status(),
+                    survey.aggregator().reports(),
+                    survey.aggregator().members());
             NodeStatuses.unremoved(survey.status()).stream()
                     .map(NodeStatuses::ofNode)
                     .forEach(node -> replicas.computeIfAbsent(node.url(), url -> new ArrayList<>())
-                            .add(new Replica(
-                                    node,
-                                    survey.status(),
-                                    Diagnosis.hasLostData(
-                                            node, survey.aggregator().members()))));
+                            .add(new Replica(node, survey.status(), state.hasLostData(node))));
             survey.aggregator().reports().stream()
                     .filter(StatusReport::isReachable)
                     .map(StatusReport::ofNode)
@@ -86,7 +86,11 @@ public final class GroupsExamination {
         replicas.values().forEach(this::examineData);
         replicas.values().forEach(this::examineNode);
         examineGroups();
-        findings.addAll(ZoneFindings.of(overview, newNode("")));
+        // This advice moves members, which needs the quorum of their groups and of the catalog.
+        if (surveys.values().stream()
+                .allMatch(survey -> survey.status().health() != ClusterStatus.Health.UNAVAILABLE)) {
+            findings.addAll(ZoneFindings.of(overview, newNode("")));
+        }
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
         standbys().forEach(this::examineStandby);
         examineLeftovers();

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the problems of the nodes' machines, tasks and settings, whatever the rest of the cluster does. */
+/** Finds the problems of the nodes' machines and settings, whatever the rest of the cluster does. */
 final class NodeFindings {
     /** A write to a disk that works takes a few milliseconds, or 100 if the machine is busy. */
     private static final long SLOW_FSYNC_MILLIS = 1_000;
@@ -32,23 +32,11 @@ final class NodeFindings {
 
     private NodeFindings() {}
 
-    /** Returns what a node reports about itself. */
-    static List<Finding> of(StatusReport report) {
-        return new NodeFindings().examine(report);
-    }
-
-    private List<Finding> examine(StatusReport report) {
+    /** Returns the proxies that slow down the connections of a node. */
+    static List<Finding> ofProxies(StatusReport report) {
+        List<Finding> findings = new ArrayList<>();
         String name = report.name();
         StatusResponse status = report.response();
-        status.failingTask()
-                .ifPresent(failure -> problem(
-                        "a task that runs at the leader keeps failing at " + name + ": " + failure,
-                        "fix its cause; the log of " + name + " has where it failed"));
-        status.failingBackup()
-                .ifPresent(failure -> problem(
-                        "the scheduled backups of " + name + " fail: " + failure,
-                        "check the directory of --backups at " + name
-                                + ": its mount, its permissions and its free space"));
         for (MemberInfo member : status.members()) {
             if (member.upgradeRefused()) {
                 findings.add(new Finding(

@@ -15,6 +15,7 @@ public final class NodeStatuses {
     static final String FOREIGN = "belongs to another cluster: ";
     static final String LEFT_BEHIND = FOREIGN + "the one from before the recovery, ";
     static final String RECEIVES = "receives the snapshot of index ";
+    static final String STALLS = "stalls: ";
     static final String MEMORY_SCARCE = "memory nearly full";
     static final String TOO_SMALL = "heap too small";
     public static final String HALTED = "halted";
@@ -114,6 +115,11 @@ public final class NodeStatuses {
     /** Returns whether it is known why it lacks entries. */
     static boolean isCatchingUp(NodeStatus node) {
         return node.underWay().startsWith(RECEIVES) || node.underWay().startsWith(WAITS);
+    }
+
+    /** Returns whether it reports that it does not do its work in time. */
+    public static boolean isStalled(NodeStatus node) {
+        return node.underWay().startsWith(STALLS);
     }
 
     /** Returns whether it is a candidate, and therefore knows no leader. */

@@ -4,9 +4,11 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.LeaderInfo;
 import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +55,7 @@ public record StatusReport(
                 response.leader().map(LeaderInfo::id).orElse(""),
                 "",
                 response.diskFull(),
-                response.slow().map(why -> "is slow: " + why).orElseGet(() -> progress(response.snapshot())),
+                underWay(response),
                 response.version().isEmpty() ? FIRST_RELEASE : response.version());
         return new StatusReport(status, members, response, halted, Instant.now());
     }
@@ -70,6 +72,17 @@ public record StatusReport(
             return NodeStatuses.TOO_SMALL;
         }
         return store.memoryFull() ? "memory full" : store.memoryScarce() ? NodeStatuses.MEMORY_SCARCE : "";
+    }
+
+    private static String underWay(StatusResponse response) {
+        return response.conditions().stream()
+                .filter(Condition::isStall)
+                // The entries of a snapshot are late until its download has ended.
+                .filter(stall -> response.snapshot().receiving().isEmpty() || !stall.is(ConditionCode.COMMIT_STALLED))
+                .findFirst()
+                .map(stall -> NodeStatuses.STALLS + stall.detail())
+                .or(() -> response.slow().map(why -> "is slow: " + why))
+                .orElseGet(() -> progress(response.snapshot()));
     }
 
     private static String progress(StatusResponse.Snapshot snapshot) {

@@ -28,10 +28,7 @@ public enum UnreachableReason {
                     new Advice("RaftClient.group()", "raft-client --group NAME doctor"))),
     NOT_OPENED(
             "this node has not started the group ",
-            Advice.of(
-                    "check the name: ",
-                    Advice.GROUPS,
-                    "; wait if the node has just started; else its log says why, or its program does not start the group")),
+            Advice.of("check the name: ", Advice.GROUPS, "; " + UnreachableReason.NOT_OPENED_BY_MEMBER)),
     DISTRUSTED("is not trusted: ", Advice.TRUST),
     NO_TLS(HttpFailure.NO_TLS, Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
     TLS_ONLY(
@@ -46,6 +43,10 @@ public enum UnreachableReason {
     STOPPED(
             "",
             Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
+
+    /** The advice for a node that is known to be a member of the group. */
+    static final String NOT_OPENED_BY_MEMBER =
+            "wait if the node has just started; else its log says why, or its program does not start the group";
 
     private final String mark;
 
@@ -92,6 +93,16 @@ public enum UnreachableReason {
             case UNAUTHORIZED, FORBIDDEN, GROUPED -> "the nodes refuse the request";
             default -> "no node responds";
         };
+    }
+
+    /** Returns whether no process is known to run at the address. */
+    public boolean isDown() {
+        return this == STOPPED || this == CONNECT_TIMEOUT;
+    }
+
+    /** Returns whether nothing at the address has responded. */
+    boolean isSilent() {
+        return isDown() || this == SUSPENDED;
     }
 
     Advice advice() {

@@ -658,4 +658,61 @@ class DiagnosisTest {
                 .startsWith("the heap of D is too small for the store, so it gets no vote")
                 .doesNotContain("heap of B", "memory limit");
     }
+
+    private static String conditions(String code, String detail, boolean isUnready) {
+        return ",\"unready\":%s,\"conditions\":[{\"code\":\"%s\",\"detail\":\"%s\",\"unready\":%s}]"
+                .formatted(isUnready ? '"' + detail + '"' : "null", code, detail, isUnready);
+    }
+
+    @Test
+    void a_stalled_member_is_named_once_with_its_cause_and_tolerates_no_failure() {
+        StatusReport[] nodes = {
+            node("A", "leader", ABC, ""),
+            node("B", "follower", ABC, ""),
+            node("C", "follower", ABC, conditions("apply-stalled", "its state machine hangs", true))
+        };
+
+        assertThat(findings(nodes))
+                .startsWith("C is not ready: its state machine hangs -> ")
+                .contains("thread dump")
+                .hasLineCount(1);
+        assertThat(new StatusAggregator(List.of(nodes)).status(false).tolerates())
+                .isZero();
+    }
+
+    @Test
+    void a_condition_of_a_later_release_is_a_problem() {
+        assertThat(findings(node("A", "leader", member("A", "voter"), conditions("too-warm", "90 degrees", false))))
+                .startsWith("A reports too-warm: 90 degrees");
+    }
+
+    @Test
+    void no_change_of_members_is_advised_without_a_quorum() {
+        String members = member("A", "voter") + "," + member("B", "voter") + "," + member("C", "learner");
+
+        assertThat(findings(node("A", "follower", members, ""), silent("B"), node("C", "learner", members, "")))
+                .startsWith("the quorum is lost")
+                .doesNotContain("ClusterAdmin.add", "ClusterAdmin.remove", "ClusterAdmin.promote");
+    }
+
+    @Test
+    void the_name_of_a_group_is_not_doubted_while_nodes_that_may_have_it_are_down() {
+        StatusReport without =
+                StatusReport.unreachable(URI.create("http://C:1"), "this node has not started the group x");
+
+        assertThat(findings(without, silent("A"), silent("B")))
+                .contains("-> start http://A:1 and http://B:1")
+                .doesNotContain("check the name");
+        assertThat(findings(without)).contains("check the name");
+    }
+
+    @Test
+    void a_node_that_is_about_to_join_is_not_to_be_stopped() {
+        assertThat(findings(
+                        node("A", "leader", ABC, ""),
+                        node("B", "follower", ABC, ""),
+                        node("C", "follower", ABC, ""),
+                        node("D", "learner", "", "")))
+                .isEqualTo("D (http://D:1) waits to become a member -> wait; if it stays so, its log says why\n");
+    }
 }

@@ -1,0 +1,100 @@
+package io.raftlite.client.doctor;
+
+import io.raftlite.client.Examination.Finding;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.StatusResponse.Condition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Says what to do about the conditions that a member reports. */
+final class ConditionFindings {
+
+    private ConditionFindings() {}
+
+    /** Returns why a member does not keep up. */
+    static List<Finding> ofStalls(StatusReport report) {
+        return report.response().conditions().stream()
+                .filter(Condition::isStall)
+                .flatMap(stall -> finding(report.name(), stall).stream())
+                .toList();
+    }
+
+    /** Returns what fails at a member, whether it serves or not. */
+    static List<Finding> ofFailures(StatusReport report) {
+        StatusResponse status = report.response();
+        List<Condition> conditions = new ArrayList<>(status.conditions());
+        if (conditions.isEmpty()) {
+            // Releases before 1.4 have only these fields.
+            status.failingTask().ifPresent(why -> conditions.add(Condition.of(ConditionCode.TASK_FAILING, why, false)));
+            status.failingBackup()
+                    .ifPresent(why -> conditions.add(Condition.of(ConditionCode.BACKUP_FAILING, why, false)));
+        }
+        return conditions.stream()
+                .filter(condition -> !condition.isStall())
+                .flatMap(condition -> finding(report.name(), condition).stream())
+                .toList();
+    }
+
+    private static Optional<Finding> finding(String node, Condition condition) {
+        String detail = condition.detail();
+        String stalls = node + (condition.unready() ? " is not ready: " : " stalls: ") + detail;
+        if (condition.kind().isEmpty()) {
+            return problem(node + " reports " + condition.code() + ": " + detail, "read the log of " + node);
+        }
+        return switch (condition.kind().get()) {
+            // These are states of the member, or of its disk, with advice of their own.
+            case HALTED, STOPPING, NO_LEADER, CATCHING_UP, DISK_FULL -> Optional.empty();
+            case PROTOCOL_STALLED ->
+                problem(stalls, "see to it that its output is read; else take a thread dump, and restart it");
+            case NO_THREADS -> problem(stalls, "raise its limit on threads (ulimit -u, TasksMax), or restart it");
+            case DISK_STALLED ->
+                problem(
+                        stalls,
+                        "check its disk, and the log of its system; if the disk does not recover, replace the node");
+            case COMMIT_STALLED ->
+                problem(
+                        stalls,
+                        "check its links to the other members: their bandwidth, and whether large packets pass (MTU)");
+            case APPLY_STALLED ->
+                problem(
+                        stalls,
+                        "if its applied index does not rise, take a thread dump to see where it waits, and restart it");
+            case STEPPED_ASIDE ->
+                Optional.of(new Finding(
+                        false,
+                        node + " has given up leadership, because its state machine hung or its entries were lost",
+                        "read its log; if entries were lost, check whether large packets pass its link (MTU)"));
+            case LOG_DAMAGED ->
+                problem(
+                        "the data of " + node + " is damaged, so it would not start again: " + detail,
+                        "check its disk, and replace the node while it still runs");
+            case SNAPSHOT_DAMAGED ->
+                problem(
+                        "the snapshot of " + node + " is damaged: " + detail,
+                        "check its disk; the node writes a new snapshot by itself");
+            case SNAPSHOT_FAILING ->
+                problem(
+                        "the snapshots of " + node + " fail, so its log keeps growing: " + detail,
+                        "fix the cause; the node tries again by itself");
+            case DATA_CHECK_FAILING ->
+                problem(
+                        node + " cannot read its own state: " + detail,
+                        "if its database is corrupt, replace the node; else fix the cause, and check the data again");
+            case BACKUP_FAILING ->
+                problem(
+                        "the scheduled backups of " + node + " fail: " + detail,
+                        "check the directory of --backups at " + node
+                                + ": its mount, its permissions and its free space");
+            case TASK_FAILING ->
+                problem(
+                        "a task that runs at the leader keeps failing at " + node + ": " + detail,
+                        "fix its cause; the log of " + node + " has where it failed");
+        };
+    }
+
+    private static Optional<Finding> problem(String what, String advice) {
+        return Optional.of(new Finding(true, what, advice));
+    }
+}
