@@ -17,8 +17,15 @@ public record DataCheck(long index, List<Digest> members) {
      * @param name the name of the member
      * @param sha256 the digest of its state; empty if it was not compared
      * @param problem why it was not compared; empty if it was
+     * @param isDown whether no process runs at its address, as far as the client can tell
      */
-    public record Digest(String name, String sha256, String problem) {
+    public record Digest(String name, String sha256, String problem, boolean isDown) {
+
+        /** Creates the digest of a member that runs. */
+        public Digest(String name, String sha256, String problem) {
+            this(name, sha256, problem, false);
+        }
+
         public Digest {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(sha256, "sha256");
@@ -33,6 +40,11 @@ public record DataCheck(long index, List<Digest> members) {
 
     public DataCheck {
         members = List.copyOf(members);
+    }
+
+    /** Returns whether every member that runs was compared. If not, the data of that member may be wrong or unreadable. */
+    public boolean isComplete() {
+        return members.stream().allMatch(member -> member.isKnown() || member.isDown());
     }
 
     /** Returns how many members were compared. */

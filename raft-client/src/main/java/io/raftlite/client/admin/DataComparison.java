@@ -97,7 +97,9 @@ public final class DataComparison {
         String name = member.node.name();
         DigestResponse response = member.response;
         if (!member.failure.isEmpty()) {
-            return new Digest(name, "", member.failure);
+            boolean isDown = !member.node.reachable()
+                    && UnreachableReason.of(member.node).isDown();
+            return new Digest(name, "", member.failure, isDown);
         }
         if (!response.isKnown()) {
             boolean hasPassed = response.appliedIndex() > index;

@@ -68,7 +68,7 @@ final class CheckCommand extends Subcommand {
         }
         // When all groups are checked, a group with a single member is not an error.
         int needed = isOneOfAll && check.members().size() == 1 ? 1 : 2;
-        return check.compared() < needed
+        return check.compared() < needed || (differing.isEmpty() && !check.isComplete())
                 ? ExitCode.UNAVAILABLE
                 : differing.isEmpty() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }
@@ -79,7 +79,8 @@ final class CheckCommand extends Subcommand {
             return "there are no two members to compare" + at;
         }
         if (differing.isEmpty()) {
-            return check.compared() + " members have the same data" + at;
+            return check.compared() + " members have the same data" + at
+                    + (check.isComplete() ? "" : ", but the check is incomplete; see raft-client doctor");
         }
         String names = differing.stream().map(DataCheck.Digest::name).collect(Collectors.joining(" and "));
         return differing.size() == check.compared()
@@ -93,7 +94,7 @@ final class CheckCommand extends Subcommand {
         List<Member> members = check.members().stream()
                 .map(one -> new Member(one.name(), differing.contains(one), one.sha256(), one.problem()))
                 .toList();
-        return new Compared(check.compared() > 1 && differing.isEmpty(), check.index(), members);
+        return new Compared(check.compared() > 1 && differing.isEmpty() && check.isComplete(), check.index(), members);
     }
 
     static List<String> faults(LoadGenerator.Measurement measured) {

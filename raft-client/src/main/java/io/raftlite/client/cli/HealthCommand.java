@@ -4,6 +4,7 @@ import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.doctor.NodeStatuses;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,8 +65,16 @@ final class HealthCommand extends Subcommand {
     }
 
     private Result check(String group, RaftClient client, ClusterStatus status) {
-        return new Result(
-                isGood(group, client, status), new Summary(StatusView.health(status), status.verdictForShell()));
+        boolean isGood = isGood(group, client, status);
+        boolean isDegraded = status.health() == ClusterStatus.Health.DEGRADED;
+        String verdict = isGood && isForAll && isDegraded
+                ? caughtUp("something else needs attention: raft-client doctor")
+                : status.verdictForShell();
+        return new Result(isGood, new Summary(StatusView.health(status), verdict));
+    }
+
+    private static String caughtUp(String remainder) {
+        return "ready: every member responds, and has caught up; " + remainder;
     }
 
     private Result checkGroups(RaftClient nodes) {
@@ -88,14 +97,16 @@ final class HealthCommand extends Subcommand {
                 degraded += result.summary.health.equals("healthy") ? 0 : 1;
             }
         }
+        if (degraded == 0) {
+            return new Result(true, new Summary("healthy", "healthy: all groups are up to date"));
+        }
+        String attention =
+                degraded + " of " + names.size() + (isForAll ? " groups" : "") + " need attention: raft-client doctor";
         return new Result(
                 true,
-                degraded == 0
-                        ? new Summary("healthy", "healthy: all groups are up to date")
-                        : new Summary(
-                                "degraded",
-                                "degraded: all groups take commands, but " + degraded + " of " + names.size()
-                                        + " need attention: raft-client doctor"));
+                new Summary(
+                        "degraded",
+                        isForAll ? caughtUp(attention) : "degraded: all groups take commands, but " + attention));
     }
 
     private boolean isGood(String group, RaftClient client, ClusterStatus status) {
@@ -112,6 +123,7 @@ final class HealthCommand extends Subcommand {
                     .anyMatch(node -> node.id().equals(member.id())
                             && node.reachable()
                             && !node.isHalted()
+                            && !NodeStatuses.isStalled(node)
                             && !node.leaderId().isEmpty()
                             && node.refusal().isEmpty()
                             && node.appliedIndex() >= index));
