@@ -90,6 +90,11 @@ public record BackupHeader(String clusterName, String origin) {
         return index() + INDEX_GAP;
     }
 
+    /** Returns whether a log with this index has received the backup of another one. Commands alone do not get it that far. */
+    public static boolean isAfterRestore(long index) {
+        return index >= INDEX_GAP;
+    }
+
     /**
      * Like {@link #resumeIndex()}, plus the microseconds since the backup. So a later log from the same backup begins above an earlier
      * one, unless that took a million commands a second.

@@ -2,6 +2,7 @@ package io.raftlite.client.admin;
 
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.common.Platform;
+import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.BackupOrigin;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -16,9 +17,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -240,6 +244,55 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
                                 List.of(group, NO_GROUP).contains(file.group) && !Manifest.isManifest(file.file))
                         .map(file -> new Unreadable(group, file.file, file.reason))
                         .toList(),
+                named);
+    }
+
+    /**
+     * Returns the files of the logs that a restore has replaced: a later log of their group has received a backup, and continues
+     * above them. The manifests of their cluster count too. That shows what runs now, but not that the right backup was restored.
+     * So only {@code --verify} relies on it.
+     */
+    public Set<Path> replacedFiles() {
+        Set<Path> replaced = new TreeSet<>();
+        Set<Long> catalogs = new HashSet<>();
+        Map<List<Object>, List<Item>> logs = items.stream()
+                .filter(item -> !item.header.isEmpty())
+                .collect(Collectors.groupingBy(
+                        item -> List.of(item.group, item.origin().logId())));
+        for (List<Item> log : logs.values()) {
+            if (items.stream().anyMatch(later -> log.stream().allMatch(item -> replaces(later, item)))) {
+                log.forEach(item -> replaced.add(item.file));
+                log.forEach(item -> catalogs.add(item.origin().catalogLogId()));
+            }
+        }
+        // A group may have been restored within its cluster.
+        items.stream()
+                .filter(item ->
+                        BackupHeader.isAfterRestore(item.origin().index().orElse(0L)) && !replaced.contains(item.file))
+                .forEach(item -> catalogs.remove(item.origin().catalogLogId()));
+        manifests.stream()
+                .filter(manifest -> catalogs.contains(manifest.origin().logId()))
+                .forEach(manifest -> replaced.add(manifest.file()));
+        return named.isEmpty() ? replaced : Set.of();
+    }
+
+    private static boolean replaces(Item later, Item item) {
+        long index = later.origin().index().orElse(0L);
+        return later.group.equals(item.group)
+                && later.origin().logId() != item.origin().logId()
+                && BackupHeader.isAfterRestore(index)
+                && index > item.origin().index().orElse(0L)
+                && !later.time.isBefore(item.time);
+    }
+
+    /** Returns this set without some backups and manifests. */
+    public BackupSet without(Set<Path> files) {
+        return new BackupSet(
+                manifests.stream()
+                        .filter(manifest -> !files.contains(manifest.file()))
+                        .toList(),
+                items.stream().filter(item -> !files.contains(item.file)).toList(),
+                unreadable,
                 named);
     }
 

@@ -119,8 +119,15 @@ final class BackupCommand extends Subcommand {
     }
 
     /** Prints what {@code restore} would take from these backups. */
-    private int check(BackupSet set) {
+    private int check(BackupSet all) {
         CommandContext context = context();
+        Set<Path> replaced = all.replacedFiles();
+        replaced.stream()
+                .findFirst()
+                .ifPresent(first -> context.note("left out: " + DisplayText.count(replaced.size(), "file")
+                        + " from before a restore, such as " + first
+                        + "; move them away, or restore will ask which to take"));
+        BackupSet set = all.without(replaced);
         boolean isOfAllGroups = root().group().isEmpty() && set.hasGroups();
         RestorePlan plan = RestorePlanner.plan(isOfAllGroups ? set : set.only(root().group()), BackupSet::damage);
         Instant now = Instant.now();

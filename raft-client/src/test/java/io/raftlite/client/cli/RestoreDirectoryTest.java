@@ -192,4 +192,39 @@ class RestoreDirectoryTest {
         assertThat(cli.out()).contains("from " + good);
         assertThat(cli.err()).contains("left out: " + cut + ": it is incomplete");
     }
+
+    @Test
+    void the_files_from_before_a_restore_do_not_fail_the_check_but_a_restore_still_asks() throws IOException {
+        String old = backup("A-c-20260301T120000Z.raft", "c log=1 index=9");
+        String restored = backup("A-c-20260302T120000Z.raft", "c log=2 index=1000000000020");
+
+        assertThat(cli.run("backup", "--verify", directory.toString())).isZero();
+
+        assertThat(cli.out()).contains(restored);
+        assertThat(cli.err()).contains("1 file from before a restore, such as " + old);
+        node.on("/groups", FakeNode.problem(404, "no-such-path", "not-applied", false));
+        assertThat(cli.run("restore", directory.toString())).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void a_log_that_was_bootstrapped_after_a_restored_one_fails_the_check() throws IOException {
+        backup("A-c-20260301T120000Z.raft", "c log=2 index=1000000000020");
+        backup("A-c-20260302T120000Z.raft", "c log=3 index=9");
+
+        assertThat(cli.run("backup", "--verify", directory.toString())).isEqualTo(ExitCode.NEGATIVE_RESULT);
+    }
+
+    @Test
+    void the_manifest_of_a_cluster_whose_groups_were_restored_elsewhere_does_not_fail_the_check() throws IOException {
+        String manifest = """
+                {"node":"A","origin":"k log=%s index=5","groups":[{"name":"orders","id":"%s","kind":"bank","nodes":["A"]}]}""";
+        backup("orders/A-c-20260301T120000Z.raft", "old log=1 index=9 group=old catalog=11@5");
+        Files.writeString(directory.resolve("groups-A-11.json"), manifest.formatted(11, "old"));
+        backup("orders/A-c-20260302T120000Z.raft", "new log=2 index=1000000000020 group=new catalog=12@5");
+        Files.writeString(directory.resolve("groups-A-12.json"), manifest.formatted(12, "new"));
+
+        assertThat(cli.run("backup", "--verify", directory.toString())).isZero();
+
+        assertThat(cli.err()).contains("2 files from before a restore", "1 group can be restored");
+    }
 }
