@@ -1,17 +1,18 @@
 package io.raftlite.bench;
 
-import static io.raftlite.bench.BenchmarkCluster.FOUNDERS;
-
-import io.raftlite.bench.BenchmarkCluster.Machine;
+import io.raftlite.bench.ValueNode.Machine;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.DataCheck;
 import io.raftlite.client.RaftClient;
+import io.raftlite.endtoend.RealCluster;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -20,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import org.awaitility.Awaitility;
 
 /**
  * Measures three processes with a state in RocksDB that is larger than their heaps; needs Linux. The arguments are:
@@ -30,7 +32,7 @@ import java.util.function.LongPredicate;
  *   <li>a directory with free space for up to 17 times the state; that for temporary files by default
  * </ol>
  */
-public final class StateOnDiskBenchmark {
+public final class StateOnDiskBenchmark implements AutoCloseable {
     private static final int CALLERS = 256;
     private static final int LARGE_VALUE_BYTES = 4_000;
     private static final int SMALL_VALUE_BYTES = 128;
@@ -38,15 +40,55 @@ public final class StateOnDiskBenchmark {
     private static final Duration MEASURE = Duration.ofSeconds(10);
     private static final long QUIET_BYTES_PER_SECOND = 200_000;
 
-    private final BenchmarkCluster cluster;
+    private static final List<String> FOUNDERS = List.of("A", "B", "C");
+    private static final Duration TIMEOUT = Duration.ofHours(1);
+
+    private final RealCluster cluster;
     private final RaftClient client;
     private final ClusterAdmin admin;
     private final SplittableRandom random = new SplittableRandom(1);
 
-    private StateOnDiskBenchmark(BenchmarkCluster cluster) {
-        this.cluster = cluster;
-        this.client = cluster.client();
+    /** Starts nothing yet. Its directory is a new one in {@code parent}, and is deleted at the end. */
+    private StateOnDiskBenchmark(Path parent, Machine machine) throws IOException {
+        this.cluster = new RealCluster(Files.createTempDirectory(parent, "state-on-disk-"), FOUNDERS.size())
+                .running(ValueNode.with(machine));
+        this.client = RaftClient.builder()
+                .endpoints(
+                        FOUNDERS.stream().map(id -> URI.create(cluster.url(id))).toList())
+                .timeout(TIMEOUT)
+                // With a shorter timeout, the client would give up the slow query, and retry it at another node.
+                .attemptTimeout(ValueCommands.QUERY_TIME.multipliedBy(3))
+                .build();
         this.admin = client.admin();
+        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+    }
+
+    /** Starts the founders, and lets A lead. */
+    private StateOnDiskBenchmark start() {
+        FOUNDERS.forEach(cluster::start);
+        FOUNDERS.forEach(this::awaitReady);
+        admin.transfer("A");
+        return this;
+    }
+
+    /** A new member may need much longer than a test would wait. */
+    private void awaitReady(String id) {
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .failFast(() -> !cluster.process(id).isAlive())
+                .until(() -> cluster.isReady(id));
+    }
+
+    private ProcessIo io(String id) throws IOException {
+        return ProcessIo.of(cluster.process(id).pid());
+    }
+
+    @Override
+    public void close() throws IOException {
+        client.close();
+        cluster.close();
+        RealCluster.delete(cluster.directory());
     }
 
     public static void main(String[] args) throws Exception {
@@ -57,9 +99,8 @@ public final class StateOnDiskBenchmark {
             compareRates(parent, warmUp);
         }
         if (stateBytes > 0) {
-            try (BenchmarkCluster cluster = new BenchmarkCluster(parent, Machine.ROCKSDB)) {
-                cluster.startFounders();
-                new StateOnDiskBenchmark(cluster).measure(stateBytes, warmUp);
+            try (StateOnDiskBenchmark benchmark = new StateOnDiskBenchmark(parent, Machine.ROCKSDB)) {
+                benchmark.start().measure(stateBytes, warmUp);
             }
         }
     }
@@ -67,9 +108,8 @@ public final class StateOnDiskBenchmark {
     private static void compareRates(Path parent, Duration warmUp) throws Exception {
         double inMemory = 0;
         for (Machine machine : Machine.values()) {
-            try (BenchmarkCluster cluster = new BenchmarkCluster(parent, machine)) {
-                cluster.startFounders();
-                double rate = new StateOnDiskBenchmark(cluster).warmRate(warmUp);
+            try (StateOnDiskBenchmark benchmark = new StateOnDiskBenchmark(parent, machine)) {
+                double rate = benchmark.start().warmRate(warmUp);
                 inMemory = machine == Machine.MEMORY ? rate : inMemory;
                 print("writes, new " + machine, "%,.0f a second, %.2f of the rate in memory", rate, rate / inMemory);
             }
@@ -103,18 +143,18 @@ public final class StateOnDiskBenchmark {
     /** Prints the time of some work, and the I/O of the leader A and of the follower B meanwhile. */
     private void step(String name, Callable<String> work) throws Exception {
         awaitQuiet();
-        ProcessIo leader = cluster.io("A");
-        ProcessIo follower = cluster.io("B");
+        ProcessIo leader = io("A");
+        ProcessIo follower = io("B");
         long startNanos = System.nanoTime();
         String result = work.call();
         print(name, "%.2f s, %s", secondsSince(startNanos), result);
-        print("  leader", "%s", cluster.io("A").since(leader));
-        print("  follower", "%s", cluster.io("B").since(follower));
+        print("  leader", "%s", io("A").since(leader));
+        print("  follower", "%s", io("B").since(follower));
     }
 
     /** Waits for the compactions of RocksDB, whose I/O would count for the next step, and lets A lead. */
     private void awaitQuiet() throws Exception {
-        long deadlineNanos = System.nanoTime() + BenchmarkCluster.TIMEOUT.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         long before;
         do {
             before = transferredBytes();
@@ -126,7 +166,7 @@ public final class StateOnDiskBenchmark {
     private long transferredBytes() throws IOException {
         long bytes = 0;
         for (String id : FOUNDERS) {
-            ProcessIo io = cluster.io(id);
+            ProcessIo io = io(id);
             bytes += io.readBytes() + io.writtenBytes();
         }
         return bytes;
@@ -138,11 +178,11 @@ public final class StateOnDiskBenchmark {
      */
     private void restart(String name) throws Exception {
         awaitQuiet();
-        cluster.stop("C");
+        cluster.process("C").terminate();
         long startNanos = System.nanoTime();
-        cluster.start("C", cluster.port("C"));
-        cluster.awaitReady("C");
-        print(name, "%.2f s, %s", secondsSince(startNanos), cluster.io("C"));
+        cluster.start("C");
+        awaitReady("C");
+        print(name, "%.2f s, %s", secondsSince(startNanos), io("C"));
     }
 
     private String checkData() {
@@ -156,23 +196,25 @@ public final class StateOnDiskBenchmark {
     /** D gets the state from A through a proxy, which breaks the connection halfway. Then D is removed again. */
     private void join(long stateBytes) throws Exception {
         int behindProxy = FreePorts.next();
-        cluster.stop("A");
+        cluster.process("A").terminate();
         try (CuttingProxy proxy = new CuttingProxy(cluster.port("A"), behindProxy, stateBytes / 2)) {
-            cluster.start("A", behindProxy);
-            cluster.awaitReady("A");
+            cluster.running(ValueNode.behindProxy(Machine.ROCKSDB, behindProxy)).start("A");
+            cluster.running(ValueNode.with(Machine.ROCKSDB));
+            awaitReady("A");
             step("new member", () -> {
-                cluster.start("D", cluster.port("D"));
-                cluster.awaitReady("D");
+                cluster.prepare("D", "A");
+                cluster.start("D");
+                awaitReady("D");
                 return proxy.responseBytes() / 1_000_000 + " MB downloaded, connection broken: " + proxy.hasCut();
             });
-            print("  new member", "%s", cluster.io("D"));
-            cluster.stop("D");
+            print("  new member", "%s", io("D"));
+            cluster.process("D").terminate();
             admin.remove("D");
-            cluster.deleteData("D");
-            cluster.stop("A");
+            cluster.wipe("D");
+            cluster.process("A").terminate();
         }
-        cluster.start("A", cluster.port("A"));
-        cluster.awaitReady("A");
+        cluster.start("A");
+        awaitReady("A");
         admin.transfer("A");
     }
 

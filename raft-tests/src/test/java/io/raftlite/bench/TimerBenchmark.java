@@ -2,6 +2,7 @@ package io.raftlite.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftlite.endtoend.RealCluster;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
@@ -54,14 +55,14 @@ public final class TimerBenchmark {
             benchmark.measure("after kill -9 of a node", true);
         } finally {
             benchmark.nodes.forEach(node -> node.destroyForcibly().onExit().join());
-            BenchmarkCluster.delete(directory);
+            RealCluster.delete(directory);
         }
     }
 
     private void start(String groups, Path directory) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.find(NODES.size());
         for (String id : NODES) {
-            List<String> command = BenchmarkCluster.javaCommand("-Xmx512m", TimerBenchmark.class.getName(), groups, id);
+            List<String> command = ValueNode.javaCommand("-Xmx512m", TimerBenchmark.class.getName(), groups, id);
             ports.forEach(port -> command.add(String.valueOf(port)));
             Process node = new ProcessBuilder(command)
                     .directory(directory.toFile())

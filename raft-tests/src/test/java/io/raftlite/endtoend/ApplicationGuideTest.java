@@ -24,7 +24,7 @@ class ApplicationGuideTest {
     @TempDir
     Path directory;
 
-    private final List<Integer> ports = FreePorts.find(CounterCluster.IDS.size());
+    private final List<Integer> ports = FreePorts.find(Counters.IDS.size());
     private final Map<String, RunningProcess> members = new TreeMap<>();
     private JavaPrograms programs;
 
@@ -45,8 +45,8 @@ class ApplicationGuideTest {
 
     @Test
     void three_counters_continue_when_their_leader_is_killed() throws Exception {
-        try (CounterCluster counters = new CounterCluster(id -> programs.run("Counter", id), ports.get(0))) {
-            counters.countThroughTheKillOfTheirLeader();
+        try (RealCluster counters = Counters.cluster(directory, ports, id -> programs.run("Counter", id))) {
+            Counters.countThroughTheKillOfTheirLeader(counters);
 
             RunningProcess visitor = programs.run("Visitor");
             visitor.awaitLine("the sum", "added 5, now 9"::equals);
@@ -56,7 +56,7 @@ class ApplicationGuideTest {
 
     @Test
     void a_job_continues_at_the_next_leader_under_a_greater_token() throws Exception {
-        for (String member : CounterCluster.IDS) {
+        for (String member : Counters.IDS) {
             members.put(member, programs.run("Ticker", member));
         }
         String first = leaderKnownTo("B", "nobody");

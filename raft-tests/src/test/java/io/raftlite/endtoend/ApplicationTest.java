@@ -42,7 +42,7 @@ class ApplicationTest {
         }
         for (String address : addresses) {
             List<String> command = new ArrayList<>(List.of(
-                    RealCluster.java(),
+                    Jars.java(),
                     "-XX:TieredStopAtLevel=1",
                     "-Xmx128m",
                     "-cp",

@@ -37,7 +37,7 @@ class ArchiveTest {
 
     @Test
     void its_programs_run_where_it_was_unpacked() throws Exception {
-        Path target = RealCluster.root().resolve("raft-node/target");
+        Path target = Jars.root().resolve("raft-node/target");
         Path archive;
         try (Stream<Path> files = Files.list(target)) {
             archive = files.filter(file -> file.toString().endsWith(".tar.gz"))

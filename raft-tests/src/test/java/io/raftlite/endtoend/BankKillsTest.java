@@ -1,8 +1,8 @@
 package io.raftlite.endtoend;
 
-import static io.raftlite.endtoend.BankCluster.FOUNDERS;
-import static io.raftlite.endtoend.BankCluster.ROCKSDB;
-import static io.raftlite.endtoend.BankCluster.SQLITE;
+import static io.raftlite.endtoend.Banks.FOUNDERS;
+import static io.raftlite.endtoend.Banks.ROCKSDB;
+import static io.raftlite.endtoend.Banks.SQLITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -35,23 +35,23 @@ class BankKillsTest {
         long seed = Long.getLong("raft.seed", new Random().nextLong());
         System.out.println("kills of " + machine + ": -Draft.seed=" + seed);
         Random random = new Random(seed);
-        try (BankCluster cluster = new BankCluster(directory)) {
-            cluster.startFounders(machine);
-            try (BankLoad load = new BankLoad(cluster.client(), seed)) {
+        Banks banks = new Banks(directory);
+        try (RealCluster cluster = banks.cluster().running(banks.node(machine))) {
+            cluster.startReady();
+            try (BankLoad load = new BankLoad(cluster.javaClient(), seed)) {
                 for (int left = kills; left > 0; ) {
-                    left -= injectFault(cluster, machine, load, random, left);
+                    left -= injectFault(cluster, load, random, left);
                 }
                 System.out.println(load.stopAndAudit() + " transfers");
             }
 
-            cluster.requireSameData(cluster.client(), FOUNDERS.size());
+            RealCluster.requireSameData(cluster.javaClient(), FOUNDERS.size());
             assertThat(cluster.lines()).anyMatch(line -> line.contains("fetches the snapshot"));
         }
     }
 
     /** Kills one member, or sometimes several at once, and restarts them. Returns how many were killed. */
-    private static int injectFault(BankCluster cluster, String machine, BankLoad load, Random random, int atMost)
-            throws Exception {
+    private static int injectFault(RealCluster cluster, BankLoad load, Random random, int atMost) throws Exception {
         load.awaitTransfers(1 + random.nextInt(300));
         List<String> members = new ArrayList<>(FOUNDERS);
         Collections.shuffle(members, random);
@@ -66,7 +66,7 @@ class BankKillsTest {
             // The leader compacts its log meanwhile, so the killed member needs a snapshot of the database.
             load.awaitTransfers(random.nextInt(1_000));
         }
-        victims.forEach(victim -> cluster.start(victim, machine));
+        victims.forEach(victim -> cluster.start(victim));
         // Without this wait, the next kill may hit a member that is starting or downloading a snapshot.
         if (random.nextBoolean()) {
             for (String victim : victims) {

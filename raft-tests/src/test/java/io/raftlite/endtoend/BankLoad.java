@@ -43,7 +43,7 @@ final class BankLoad implements AutoCloseable {
     private volatile boolean isStopping;
 
     BankLoad(RaftClient client, long seed) {
-        this.bank = BankCluster.bank(client);
+        this.bank = Banks.bank(client);
         for (int payer = 0; payer < PAYERS; payer++) {
             bank.submit(new Deposit("payer" + payer, DEPOSIT)).join();
         }

@@ -84,13 +84,13 @@ class BankMachinesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {BankCluster.SQLITE, BankCluster.ROCKSDB})
+    @ValueSource(strings = {Banks.SQLITE, Banks.ROCKSDB})
     void a_bank_keeps_the_contract(String name) throws IOException {
         assertThatCode(contract(machine(name, page())).seeds(1, SEEDS)::check).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {BankCluster.SQLITE, BankCluster.ROCKSDB})
+    @ValueSource(strings = {Banks.SQLITE, Banks.ROCKSDB})
     void a_bank_survives_in_simulated_clusters(String name) throws IOException {
         ClusterSimulation.Report report = ClusterSimulation.of(machine(name, page()))
                 .commands(BankMachinesTest::command)
@@ -104,7 +104,7 @@ class BankMachinesTest {
     @Test
     void a_sync_of_sqlite_writes_and_keeps_the_schema_version_of_the_application() throws Exception {
         DurableStateMachine bank =
-                (DurableStateMachine) machine(BankCluster.SQLITE, page()).get();
+                (DurableStateMachine) machine(Banks.SQLITE, page()).get();
         Path data = Files.createDirectory(directory.resolve("data"));
         bank.open(data);
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + data.resolve("bank.db"));
@@ -123,7 +123,7 @@ class BankMachinesTest {
 
     @Test
     void a_bank_in_memory_moves_to_sqlite() throws IOException {
-        ClusterSimulation.Report report = ClusterSimulation.of(machine(BankCluster.SQLITE, page()))
+        ClusterSimulation.Report report = ClusterSimulation.of(machine(Banks.SQLITE, page()))
                 .upgradedFrom(BankNode.InMemory::new)
                 .commands(BankMachinesTest::command)
                 .seeds(1, SEEDS)

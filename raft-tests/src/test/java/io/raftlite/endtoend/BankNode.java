@@ -9,7 +9,6 @@ import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -69,10 +68,7 @@ final class BankNode {
 
     private BankNode() {}
 
-    /**
-     * Takes an id, its address, the classes of the machines, and ID=URL for each founding member. Another id joins them. Several
-     * classes, with commas between them, are groups with their names in lower case.
-     */
+    /** Takes the class of the machine, or several with commas for one group each, and the {@link RealCluster#arguments}. */
     public static void main(String[] args) throws Exception {
         ((Logger) LoggerFactory.getLogger("io.raftlite")).setLevel(Level.INFO);
         MarkerFilter commands = new MarkerFilter();
@@ -80,29 +76,20 @@ final class BankNode {
         commands.setOnMatch("DENY");
         commands.start();
         ((LoggerContext) LoggerFactory.getILoggerFactory()).addTurboFilter(commands);
-        Map<String, URI> founders = new TreeMap<>();
-        for (String member : List.of(args).subList(3, args.length)) {
-            String[] parts = member.split("=", 2);
-            founders.put(parts[0], URI.create(parts[1]));
-        }
-        NodeConfig config = (founders.containsKey(args[0])
-                        ? NodeConfig.builder("bank", args[0], founders)
-                        : NodeConfig.joining(args[0], URI.create(args[1]), founders.get("A")))
+        NodeConfig config = RealCluster.config("bank", List.of(args).subList(1, args.length))
                 .snapshotBytes(16 << 10)
                 .checkData(Duration.ofHours(1))
                 .build();
-        if (args[2].contains(",")) {
+        if (args[0].contains(",")) {
             RaftGroups groups = RaftGroups.start(config);
             groups.closeAtExit();
-            for (String machine : args[2].split(",", -1)) {
+            for (String machine : args[0].split(",", -1)) {
                 groups.group(machine.toLowerCase(Locale.ROOT), create(machine));
             }
             return;
         }
-        try (RaftNode node = RaftNode.start(config, create(args[2]))) {
+        try (RaftNode node = RaftNode.start(config, create(args[0]))) {
             node.closeAtExit();
-            node.ready().join();
-            System.out.println("ready");
             node.stopped().join();
         }
     }

@@ -93,7 +93,7 @@ final class BrowserTab implements AutoCloseable {
                 .getAsJsonObject()
                 .get("data")
                 .getAsString();
-        Path pictures = Files.createDirectories(RealCluster.root().resolve("raft-tests/target/ui"));
+        Path pictures = Files.createDirectories(Jars.root().resolve("raft-tests/target/ui"));
         Files.write(pictures.resolve(name), Base64.getDecoder().decode(png));
     }
 

@@ -14,7 +14,7 @@ enum ClassDataArchive {
     NODE,
     CLIENT;
 
-    private static final Path FOLDER = RealCluster.root().resolve("raft-tests/target");
+    private static final Path FOLDER = Jars.root().resolve("raft-tests/target");
 
     private static boolean areMade;
 
@@ -35,7 +35,7 @@ enum ClassDataArchive {
         try (FileChannel lock =
                 FileChannel.open(FOLDER.resolve("archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            if (!NODE.isNewerThan(RealCluster.nodeJar()) || !CLIENT.isNewerThan(RealCluster.clientJar())) {
+            if (!NODE.isNewerThan(Jars.nodeJar()) || !CLIENT.isNewerThan(Jars.clientJar())) {
                 make(Files.createTempDirectory(FOLDER, "archive"));
             }
             areMade = true;
@@ -58,8 +58,8 @@ enum ClassDataArchive {
             cluster.runOn("A", new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + NODE)));
             cluster.startAll();
             cluster.awaitLeader();
-            String jar = RealCluster.clientJar().toString();
-            List<String> write = RealCluster.quickJava(dump + CLIENT, "-jar", jar, "-e", cluster.urls(), "SET x=1");
+            String jar = Jars.clientJar().toString();
+            List<String> write = Jars.quickJava(dump + CLIENT, "-jar", jar, "-e", cluster.urls(), "SET x=1");
             try (RunningProcess client = RunningProcess.start(directory, write)) {
                 client.awaitExit(RunningProcess.LIMIT);
             }

@@ -83,8 +83,8 @@ class ClientCommandsTest {
     @Test
     void the_script_runs_through_a_link_and_starts_faster_the_next_time() throws Exception {
         Path folder = Files.createDirectories(directory.resolve("raft lite"));
-        Files.copy(RealCluster.root().resolve("raft-client/bin/raft-client"), folder.resolve("raft-client"));
-        Files.copy(RealCluster.clientJar(), folder.resolve("raft-client.jar"));
+        Files.copy(Jars.root().resolve("raft-client/bin/raft-client"), folder.resolve("raft-client"));
+        Files.copy(Jars.clientJar(), folder.resolve("raft-client.jar"));
         Files.createSymbolicLink(directory.resolve("rc"), Path.of("raft lite/raft-client"));
 
         assertThat(shell("sh rc --version", Map.of())).startsWith("raft-client ");

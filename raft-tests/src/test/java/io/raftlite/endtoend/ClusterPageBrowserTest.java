@@ -144,7 +144,7 @@ class ClusterPageBrowserTest {
     @Test
     void the_demo_has_groups_in_three_zones() throws Exception {
         int port = FreePorts.findRow(4);
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(List.of("demo", "--groups", "--port", String.valueOf(port)));
         try (BrowserTab tab = new BrowserTab(directory);
                 RunningProcess demo = RunningProcess.start(directory, command)) {

@@ -33,7 +33,7 @@ class DemoTest {
     private final int port = FreePorts.findRow(PORTS);
 
     private RunningProcess demo(String... arguments) {
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.add("demo");
         command.addAll(List.of(arguments));
         command.addAll(List.of("--port", String.valueOf(port)));

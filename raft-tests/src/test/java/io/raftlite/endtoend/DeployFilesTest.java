@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deploy")
 @ExtendWith(SkipReason.class)
 class DeployFilesTest {
-    private static final Path FILES = RealCluster.root().resolve("raft-node/deploy");
+    private static final Path FILES = Jars.root().resolve("raft-node/deploy");
 
     @TempDir
     Path directory;
@@ -35,7 +35,7 @@ class DeployFilesTest {
     void systemd_accepts_the_unit() throws Exception {
         require("systemd-analyze", "it comes with systemd");
         String unit = Files.readString(FILES.resolve("raft-node.service"));
-        Path programs = RealCluster.root().resolve("raft-node");
+        Path programs = Jars.root().resolve("raft-node");
         Path installed = Files.writeString(
                 directory.resolve("raft-node.service"), unit.replace("/opt/raft-lite", programs.toString()));
 

@@ -98,7 +98,7 @@ class DoctorAdviceTest {
     private void join(String words) {
         newId = "N" + joined.size();
         cluster.prepare(newId, "A");
-        List<String> command = new ArrayList<>(RealCluster.nodeCommand());
+        List<String> command = new ArrayList<>(Jars.nodeCommand());
         command.addAll(List.of(fill(words).split(" ")));
         joined.add(RunningProcess.start(directory, command));
     }

@@ -70,7 +70,7 @@ class DoctorTest {
             assertThat(healthy.exitCode()).as(healthy.text()).isZero();
             assertThat(healthy.text()).contains("healthy: 3 nodes examined");
 
-            cluster.process(one).signal("STOP");
+            cluster.pause(one);
             await(cluster, client, "its process is suspended or overloaded: resume it with kill -CONT PID");
 
             cluster.process(one).kill();
@@ -139,7 +139,7 @@ class DoctorTest {
                 .timeout(RunningProcess.LIMIT)
                 .build()) {
             for (int i = 0; i < ports.size(); i++) {
-                List<String> command = RealCluster.nodeCommand();
+                List<String> command = Jars.nodeCommand();
                 StringJoiner peers = new StringJoiner(",");
                 for (int k = 0; k < ports.size(); k++) {
                     if (k != i) {

@@ -17,7 +17,7 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
 
     /** Builds the jars unless an earlier run has; skips the test where the commit is not available. */
     static EarlierVersion build() throws InterruptedException, IOException {
-        Path folders = Files.createDirectories(RealCluster.root().resolve("raft-tests/target/earlier"));
+        Path folders = Files.createDirectories(Jars.root().resolve("raft-tests/target/earlier"));
         // Test classes in other JVMs need the same jars.
         try (FileChannel lock =
                 FileChannel.open(folders.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -27,7 +27,7 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
     }
 
     private static EarlierVersion build(Path folder) throws InterruptedException, IOException {
-        Path root = RealCluster.root();
+        Path root = Jars.root();
         EarlierVersion built = new EarlierVersion(
                 folder.resolve("raft-node/target/raft-node.jar"), folder.resolve("raft-client/target/raft-client.jar"));
         if (Files.exists(built.nodeJar) && Files.exists(built.clientJar)) {

@@ -191,7 +191,7 @@ class EmergenciesTest {
                     .filter(group -> {
                         try (RaftClient client = all.group(group)) {
                             return isBank(group)
-                                    ? BankCluster.bank(client)
+                                    ? Banks.bank(client)
                                                     .read(new BankNode.Sum(key))
                                                     .join()
                                             == 1
@@ -281,7 +281,7 @@ class EmergenciesTest {
     }
 
     private RunningProcess tool(String line) throws InterruptedException {
-        RunningProcess process = run(RealCluster.nodeCommand(), line);
+        RunningProcess process = run(Jars.nodeCommand(), line);
         assertThat(process.exitCode()).as(process.text()).isZero();
         return process;
     }
@@ -302,7 +302,7 @@ class EmergenciesTest {
     }
 
     private RunningProcess run(String line) throws InterruptedException {
-        List<String> command = RealCluster.clientCommand();
+        List<String> command = Jars.clientCommand();
         command.addAll(List.of("-e", NODES.stream().map(this::url).collect(Collectors.joining(","))));
         return run(command, "--timeout 50s --tls-ca certs/ca.pem --token-file token " + line);
     }

@@ -47,7 +47,7 @@ final class EmergencyNode {
     /** Returns the machine of the page about state on disk, which the test has compiled. */
     private static StateMachine bank() {
         try {
-            return Class.forName(BankCluster.SQLITE)
+            return Class.forName(Banks.SQLITE)
                     .asSubclass(StateMachine.class)
                     .getConstructor()
                     .newInstance();

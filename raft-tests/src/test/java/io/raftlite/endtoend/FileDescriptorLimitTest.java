@@ -33,7 +33,7 @@ class FileDescriptorLimitTest {
 
     @Test
     void a_client_replaces_one_that_is_idle(@TempDir Path directory) throws Exception {
-        String command = SystemCommand.quoted(RealCluster.nodeCommand()) + " --id A --in-memory --port " + port;
+        String command = SystemCommand.quoted(Jars.nodeCommand()) + " --id A --in-memory --port " + port;
         List<Socket> clients = new ArrayList<>();
         try (RunningProcess node =
                 RunningProcess.start(directory, List.of("sh", "-c", "ulimit -n 300; exec " + command))) {

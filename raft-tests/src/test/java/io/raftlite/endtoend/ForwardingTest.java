@@ -67,7 +67,7 @@ class ForwardingTest {
             assertThat(cluster.submit(leader, "SET b=1").statusCode()).isEqualTo(200);
             cluster.awaitApplied(
                     "C", cluster.status(leader).orElseThrow().get("commitIndex").getAsLong());
-            cluster.process(leader).signal("STOP");
+            cluster.pause(leader);
 
             HttpResponse<String> response = cluster.submit(cluster.otherThan(leader), "INCR n", "a key");
 

@@ -123,7 +123,7 @@ class GroupKillsTest {
     }
 
     private List<String> run(List<String> arguments) throws InterruptedException {
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(arguments);
         RunningProcess process = RunningProcess.start(directory, command);
         assertThat(process.awaitExit(RunningProcess.LIMIT)).as(process.text()).isZero();
@@ -135,7 +135,7 @@ class GroupKillsTest {
     }
 
     private void start(String name) {
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(
                 List.of("--groups", "--id", name, "--port", "" + url(name).getPort(), "--data", name));
         command.addAll(List.of("--tls-cert", "certs/" + name + ".pem", "--tls-key", "certs/" + name + ".key"));

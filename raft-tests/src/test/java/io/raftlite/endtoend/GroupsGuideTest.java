@@ -27,7 +27,7 @@ class GroupsGuideTest {
     @TempDir
     Path directory;
 
-    private final List<Integer> ports = FreePorts.find(CounterCluster.IDS.size() + 1);
+    private final List<Integer> ports = FreePorts.find(Counters.IDS.size() + 1);
     private final Map<String, RunningProcess> nodes = new TreeMap<>();
 
     @AfterEach
@@ -39,9 +39,9 @@ class GroupsGuideTest {
     void both_groups_continue_when_the_leader_of_one_is_killed() throws Exception {
         Readme guide = Readme.read("raft-node/docs/groups.md").onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
-        CounterCluster.IDS.forEach(id -> nodes.put(id, programs.run("Shop", id)));
+        Counters.IDS.forEach(id -> nodes.put(id, programs.run("Shop", id)));
         List<URI> endpoints = ports.stream()
-                .limit(CounterCluster.IDS.size())
+                .limit(Counters.IDS.size())
                 .map(port -> URI.create("http://localhost:" + port))
                 .toList();
         try (RaftClient client = RaftClient.builder()
@@ -113,7 +113,7 @@ class GroupsGuideTest {
         for (Readme.Line line : guide.shellLines()) {
             List<String> arguments = line.words().subList(1, line.words().size());
             if (line.starts("raft-node")) {
-                List<String> command = RealCluster.nodeCommand();
+                List<String> command = Jars.nodeCommand();
                 command.addAll(arguments);
                 nodes.put(arguments.get(arguments.indexOf("--id") + 1), RunningProcess.start(directory, command));
             } else if (line.starts("curl")) {
@@ -179,13 +179,13 @@ class GroupsGuideTest {
     }
 
     private RunningProcess client(List<String> words) {
-        List<String> command = RealCluster.clientCommand();
+        List<String> command = Jars.clientCommand();
         command.add("--timeout=50s");
         command.addAll(words);
         String endpoints = String.join(
                 ",",
                 ports.stream()
-                        .limit(CounterCluster.IDS.size())
+                        .limit(Counters.IDS.size())
                         .map(port -> "http://localhost:" + port)
                         .toList());
         return RunningProcess.start(directory, command, Map.of("RAFT_ENDPOINTS", endpoints));

@@ -96,8 +96,8 @@ class GuideTest {
     @Test
     @Tag("long")
     void the_commands_of_the_guide_run() throws Exception {
-        String path = Path.of(RealCluster.java()).getParent() + File.pathSeparator + System.getenv("PATH");
-        String root = SystemCommand.quoted(List.of(RealCluster.root().toString()));
+        String path = Path.of(Jars.java()).getParent() + File.pathSeparator + System.getenv("PATH");
+        String root = SystemCommand.quoted(List.of(Jars.root().toString()));
         for (String block : guide.blocks("sh")) {
             String commands = block.lines()
                     .filter(line -> !line.startsWith("mvn "))

@@ -55,7 +55,7 @@ class InstallationTest {
     @BeforeAll
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     static void install() throws IOException, InterruptedException {
-        Assumptions.assumeTrue(Files.exists(RealCluster.root().resolve(".git")), "skipped: it takes a git checkout");
+        Assumptions.assumeTrue(Files.exists(Jars.root().resolve(".git")), "skipped: it takes a git checkout");
         shareRepositoryWithoutOurArtifacts();
         List<String> commands = Readme.all().stream()
                 .flatMap(page -> page.mavenCommands().stream())
@@ -66,7 +66,7 @@ class InstallationTest {
 
         for (String command : commands) {
             Path clone = Files.createTempDirectory(home, "a clone");
-            SystemCommand.run("git", "clone", "--quiet", "file://" + RealCluster.root(), clone.toString());
+            SystemCommand.run("git", "clone", "--quiet", "file://" + Jars.root(), clone.toString());
             run(clone, command);
         }
     }
@@ -91,7 +91,7 @@ class InstallationTest {
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "MAVEN_OPTS",
-                RealCluster.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
+                Jars.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
         return RunningProcess.start(directory, List.of("sh", "-c", "exec " + command), environment);
     }
 

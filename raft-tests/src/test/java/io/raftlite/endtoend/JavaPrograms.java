@@ -90,10 +90,10 @@ final class JavaPrograms {
     }
 
     List<String> command(String name, String... arguments) {
-        List<String> command = RealCluster.quickJava(
+        List<String> command = Jars.quickJava(
                 "-cp",
                 // The archive holds only for a class path that begins with the node's jar.
-                String.join(File.pathSeparator, RealCluster.nodeJar().toString(), directory.toString(), classPath()),
+                String.join(File.pathSeparator, Jars.nodeJar().toString(), directory.toString(), classPath()),
                 "-Dlogback.configurationFile=none",
                 // A native library is unpacked in the temporary directory, and stays there if its process is killed.
                 "-Djava.io.tmpdir=" + directory,

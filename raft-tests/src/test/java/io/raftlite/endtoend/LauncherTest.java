@@ -48,11 +48,11 @@ class LauncherTest {
     }
 
     private Path script() throws IOException {
-        return Files.copy(RealCluster.root().resolve("raft-node/bin/raft-node"), directory.resolve("raft-node"));
+        return Files.copy(Jars.root().resolve("raft-node/bin/raft-node"), directory.resolve("raft-node"));
     }
 
     private Path jar() throws IOException {
-        return Files.copy(RealCluster.nodeJar(), directory.resolve("raft-node.jar"));
+        return Files.copy(Jars.nodeJar(), directory.resolve("raft-node.jar"));
     }
 
     private int run(Path script, Map<String, String> environment, StringBuilder output) throws InterruptedException {

@@ -48,8 +48,8 @@ class MaintenanceGuideTest {
 
     private void follow(String page, String scheme) throws Exception {
         Path programs = Files.createDirectory(directory.resolve("bin"));
-        program(programs.resolve("raft-node"), RealCluster.nodeCommand());
-        List<String> client = RealCluster.clientCommand();
+        program(programs.resolve("raft-node"), Jars.nodeCommand());
+        List<String> client = Jars.clientCommand();
         // The page uses the default timeout of ten seconds, which a busy machine may need just to connect by TLS.
         client.addAll(List.of("--timeout", "60s"));
         program(programs.resolve("raft-client"), client);

@@ -86,7 +86,7 @@ class MixedGroupsTest {
         cluster.version("A", earlier::nodeJar);
         cluster.version("B", earlier::nodeJar);
         cluster.startAll();
-        Client current = new Client(RealCluster.clientJar(), "B");
+        Client current = new Client(Jars.clientJar(), "B");
         current.run("health --wait 1m --all");
         current.run("--group _catalog transfer " + catalogLeader);
 
@@ -114,12 +114,12 @@ class MixedGroupsTest {
         cluster.startAll();
         new Client(earlier.clientJar(), "A").run("groups create orders --on A,B,C");
 
-        for (Path jar : List.of(RealCluster.nodeJar(), earlier.nodeJar())) {
+        for (Path jar : List.of(Jars.nodeJar(), earlier.nodeJar())) {
             for (String name : cluster.names()) {
                 cluster.process(name).kill();
                 cluster.version(name, () -> jar);
                 cluster.start(name);
-                Client client = new Client(RealCluster.clientJar(), name);
+                Client client = new Client(Jars.clientJar(), name);
                 client.run("health --wait 1m --all");
                 client.run("--group _catalog transfer " + name);
                 assertThat(client.run("--group orders incr count")).isEqualTo("" + ++written);
@@ -146,13 +146,7 @@ class MixedGroupsTest {
 
         Client(Path jar, String node) {
             this.base = List.of(
-                    RealCluster.java(),
-                    RealCluster.C1_ONLY,
-                    "-jar",
-                    jar.toString(),
-                    "--timeout=50s",
-                    "-e",
-                    cluster.url(node));
+                    Jars.java(), Jars.C1_ONLY, "-jar", jar.toString(), "--timeout=50s", "-e", cluster.url(node));
         }
 
         /** Runs a command that must succeed, and returns what it prints. */
@@ -177,7 +171,7 @@ class MixedGroupsTest {
         }
         writeThroughEachNode();
 
-        for (Path jar : List.of(RealCluster.nodeJar(), earlier)) {
+        for (Path jar : List.of(Jars.nodeJar(), earlier)) {
             for (int node = 0; node < urls.size(); node++) {
                 nodes.get(node).kill();
                 start(node, jar);
@@ -188,7 +182,7 @@ class MixedGroupsTest {
 
     private void start(int node, Path jar) {
         List<String> command = new ArrayList<>(
-                List.of(RealCluster.java(), "-XX:TieredStopAtLevel=1", "-cp", jar.toString(), "Shop.java", "" + node));
+                List.of(Jars.java(), "-XX:TieredStopAtLevel=1", "-cp", jar.toString(), "Shop.java", "" + node));
         command.addAll(urls);
         command.add("" + GROUPS);
         nodes.put(node, RunningProcess.start(directory, command));

@@ -89,7 +89,7 @@ class MixedRollbackTest {
         cluster.process("A").kill();
         succeed(cluster.tool(
                 "recover", "--members", "A", "--data", cluster.data("A").toString(), "--yes"));
-        restart(RealCluster.nodeJar());
+        restart(Jars.nodeJar());
         goBack();
         snapshot();
         goBack();
@@ -118,7 +118,7 @@ class MixedRollbackTest {
         // Only orders loses its majority. This release applies the plan.
         lose("C");
         client("recover --lost C --yes");
-        restart(RealCluster.nodeJar());
+        restart(Jars.nodeJar());
         goBack();
 
         // All groups lose their majority. The earlier release finds the plan.
@@ -132,7 +132,7 @@ class MixedRollbackTest {
 
     /** Kills all nodes right after a command with a key. The earlier release knows its result, and this one knows the next. */
     private void goBack() throws Exception {
-        for (Path jar : List.of(earlier.nodeJar(), RealCluster.nodeJar())) {
+        for (Path jar : List.of(earlier.nodeJar(), Jars.nodeJar())) {
             String key = nextKey();
             List<String> counts = incrementAll(key);
             restart(jar);

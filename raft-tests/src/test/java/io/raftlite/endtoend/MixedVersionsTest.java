@@ -67,7 +67,7 @@ class MixedVersionsTest {
         cluster.awaitLeader();
         serveUnder("A", List.of("B", "C"));
 
-        restart("B", RealCluster.nodeJar());
+        restart("B", Jars.nodeJar());
         serveUnder("C", List.of("A", "B"));
     }
 
@@ -94,7 +94,7 @@ class MixedVersionsTest {
             cluster.version(name, earlier::nodeJar);
         }
         cluster.startAll();
-        for (Path jar : List.of(RealCluster.nodeJar(), earlier.nodeJar())) {
+        for (Path jar : List.of(Jars.nodeJar(), earlier.nodeJar())) {
             for (String name : cluster.names()) {
                 restart(name, jar);
                 lead(name);
@@ -115,7 +115,7 @@ class MixedVersionsTest {
 
         for (String name : cluster.names()) {
             boolean isEarlier = name.equals("C") ? isSurvivorEarlier : areFoundersEarlier;
-            cluster.version(name, isEarlier ? earlier::nodeJar : RealCluster::nodeJar);
+            cluster.version(name, isEarlier ? earlier::nodeJar : Jars::nodeJar);
         }
 
         loss.foundAgain();
@@ -143,7 +143,7 @@ class MixedVersionsTest {
                 .data(directory.resolve("groups"))
                 .build();
         List<String> join = List.of(
-                RealCluster.java(),
+                Jars.java(),
                 "-jar",
                 earlier.nodeJar().toString(),
                 "--id=D",
@@ -199,7 +199,7 @@ class MixedVersionsTest {
         cluster = trial.cluster();
         Random versions = new Random(trial.seed());
         for (String name : cluster.names()) {
-            cluster.version(name, () -> versions.nextBoolean() ? earlier.nodeJar() : RealCluster.nodeJar());
+            cluster.version(name, () -> versions.nextBoolean() ? earlier.nodeJar() : Jars.nodeJar());
         }
         try (ProxyNetwork network = new ProxyNetwork(cluster)) {
             trial.run(cluster, network);
@@ -238,8 +238,8 @@ class MixedVersionsTest {
     }
 
     private void tryCommandLines(String via) throws Exception {
-        for (Path jar : List.of(RealCluster.clientJar(), earlier.clientJar())) {
-            List<String> base = List.of(RealCluster.java(), "-jar", jar.toString(), "-e", cluster.url(via));
+        for (Path jar : List.of(Jars.clientJar(), earlier.clientJar())) {
+            List<String> base = List.of(Jars.java(), "-jar", jar.toString(), "-e", cluster.url(via));
             for (List<String> words : List.of(List.of("SET by=client"), List.of("get", "by"), List.of("status"))) {
                 List<String> command = new ArrayList<>(base);
                 command.addAll(words);

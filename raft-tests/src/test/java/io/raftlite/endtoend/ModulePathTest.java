@@ -110,7 +110,7 @@ class ModulePathTest {
         try (RunningProcess bank = RunningProcess.start(
                 directory,
                 List.of(
-                        RealCluster.java(),
+                        Jars.java(),
                         "-XX:TieredStopAtLevel=1",
                         "-p",
                         JavaPrograms.path(modules),

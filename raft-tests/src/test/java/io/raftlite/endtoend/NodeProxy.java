@@ -103,7 +103,7 @@ final class NodeProxy implements AutoCloseable {
         try {
             connection.near.setTcpNoDelay(true);
             connection.far.setTcpNoDelay(true);
-            pass(connection.caller, node);
+            pass(connection.caller, node, 0);
             connection.far.connect(new InetSocketAddress(InetAddress.getByName("localhost"), nodePort));
             start("answers of " + node, () -> pump(connection, connection.far, near, node, connection.caller));
             pump(connection, near, connection.far, connection.caller, node);
@@ -122,9 +122,9 @@ final class NodeProxy implements AutoCloseable {
         }
     }
 
-    private void pass(String from, String to) throws IOException {
+    private void pass(String from, String to, int bytes) throws IOException {
         try {
-            links.pass(from, to);
+            links.pass(from, to, bytes);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException(interrupted);
@@ -137,7 +137,7 @@ final class NodeProxy implements AutoCloseable {
         try {
             while (true) {
                 int length = read(in, buffer, links.chunkBytes(from, to));
-                pass(from, to);
+                pass(from, to, length);
                 if (length < 0) {
                     // A connection that was reset must not look like an orderly close at the other side.
                     if (!in.isClosed()) {

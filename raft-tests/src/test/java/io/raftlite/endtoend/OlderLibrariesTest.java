@@ -165,11 +165,7 @@ class OlderLibrariesTest {
     private static String java(Path directory, List<Path> classPath, int exitCode, String... arguments)
             throws InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                RealCluster.java(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                JavaPrograms.path(classPath)));
+                Jars.java(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", JavaPrograms.path(classPath)));
         command.addAll(List.of(arguments));
         try (RunningProcess program = RunningProcess.start(directory, command)) {
             assertThat(program.awaitExit(RunningProcess.LIMIT.multipliedBy(2)))

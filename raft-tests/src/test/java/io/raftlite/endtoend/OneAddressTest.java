@@ -203,7 +203,7 @@ class OneAddressTest {
     }
 
     private RunningProcess begin(String arguments) {
-        List<String> command = RealCluster.clientCommand();
+        List<String> command = Jars.clientCommand();
         command.addAll(List.of(arguments.split(" ", -1)));
         return RunningProcess.start(directory, command, environment);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("clients")
 @ExtendWith(SkipReason.class)
 class OtherClientsTest {
-    private static final Path WALKS = RealCluster.root().resolve("raft-tests/src/test/resources/clients");
+    private static final Path WALKS = Jars.root().resolve("raft-tests/src/test/resources/clients");
     private static final String NPM = "install it: npm install --global openapi-typescript openapi-fetch typescript@5";
     private static final String SEEN = """
             get say "hi"

@@ -101,9 +101,9 @@ final class ProcessNemesis {
                 network.heal();
             }
             case PAUSE -> {
-                cluster.process(victim).signal("STOP");
+                cluster.pause(victim);
                 let(millis);
-                cluster.process(victim).signal("CONT");
+                cluster.resume(victim);
             }
             case JOIN -> joinAndHalt(victim, millis);
             case MOVE -> {
@@ -139,7 +139,7 @@ final class ProcessNemesis {
      */
     private void joinAndHalt(String contact, int millis) throws InterruptedException {
         String id = "J" + faultCounts.get(Fault.JOIN);
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(List.of("--id", id, "--port", String.valueOf(FreePorts.next())));
         command.addAll(List.of("--join", cluster.url(contact)));
         RunningProcess joining = RunningProcess.start(directory, command);

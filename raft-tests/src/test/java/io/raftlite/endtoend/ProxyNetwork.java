@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import io.raftlite.endtoend.ProcessNemesis.Fault;
 import io.raftlite.endtoend.ProxyLinks.Link;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -82,6 +83,11 @@ final class ProxyNetwork implements FaultyNetwork {
         setAll(name, Link.slow(bytesPerSecond / 100), true);
     }
 
+    /** Lets no large packet pass between a node and the others, as a link with a wrong MTU does. */
+    void dropLargePackets(String name) {
+        setAll(name, Link.SMALL_PACKETS, true);
+    }
+
     private void setAll(String victim, Link link, boolean isBothWays) {
         for (String peer : names) {
             if (!peer.equals(victim)) {
@@ -106,11 +112,15 @@ final class ProxyNetwork implements FaultyNetwork {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         links.close();
         left.addAll(proxies.values());
-        for (NodeProxy proxy : left) {
-            proxy.close();
+        try {
+            for (NodeProxy proxy : left) {
+                proxy.close();
+            }
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 }

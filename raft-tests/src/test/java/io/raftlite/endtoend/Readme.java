@@ -43,13 +43,13 @@ final class Readme {
 
     /** Reads a file of this project. */
     static Readme read(String path) throws IOException {
-        return new Readme(Files.readString(RealCluster.root().resolve(path)));
+        return new Readme(Files.readString(Jars.root().resolve(path)));
     }
 
     /** Reads the README and all pages of the manual. */
     static List<Readme> all() throws IOException {
         List<Readme> pages = new ArrayList<>(List.of(read()));
-        try (Stream<Path> files = Files.list(RealCluster.root().resolve("raft-node/docs"))) {
+        try (Stream<Path> files = Files.list(Jars.root().resolve("raft-node/docs"))) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList()) {

@@ -41,12 +41,11 @@ class ReadmeTest {
         List<String> command = new ArrayList<>();
         for (String word : line.words()) {
             boolean isJar = word.endsWith(".jar");
-            command.add(
-                    isJar ? RealCluster.root().resolve(word.replace("../", "")).toString() : word);
+            command.add(isJar ? Jars.root().resolve(word.replace("../", "")).toString() : word);
         }
         assertThat(command.remove(0)).isEqualTo("java");
         boolean isNode = line.starts("raft-node.jar") || line.starts(COUNTER);
-        command.addAll(0, isNode ? RealCluster.nodeJava() : RealCluster.quickJava());
+        command.addAll(0, isNode ? Jars.nodeJava() : Jars.quickJava());
         if (line.starts("raft-client.jar")) {
             command.addAll(1, ClassDataArchive.CLIENT.options());
             // A busy machine may need more than the default timeout.
@@ -119,7 +118,7 @@ class ReadmeTest {
                         + "class Visit { public static void main(String[] args) {\n" + lines + "} }");
 
         RunningProcess visit = RunningProcess.start(
-                directory, RealCluster.quickJava("-cp", RealCluster.clientJar().toString(), program.toString()));
+                directory, Jars.quickJava("-cp", Jars.clientJar().toString(), program.toString()));
 
         assertSucceeds(visit, lines);
         assertThat(lines).contains("// prints " + visit.text());
@@ -137,16 +136,14 @@ class ReadmeTest {
                 .toList();
         assertThat(lines)
                 .extracting(line -> line.words().get(line.words().size() - 1))
-                .isEqualTo(CounterCluster.IDS);
+                .isEqualTo(Counters.IDS);
 
         List<RunningProcess> started = new ArrayList<>();
-        try (CounterCluster members = new CounterCluster(
-                id -> {
-                    started.add(start(lines.get(CounterCluster.IDS.indexOf(id))));
-                    return started.get(started.size() - 1);
-                },
-                ports.get(0))) {
-            members.countThroughTheKillOfTheirLeader();
+        try (RealCluster members = Counters.cluster(directory, ports, id -> {
+            started.add(start(lines.get(Counters.IDS.indexOf(id))));
+            return started.get(started.size() - 1);
+        })) {
+            Counters.countThroughTheKillOfTheirLeader(members);
         }
         assertThat(started).allSatisfy(member -> assertThat(member.text()).doesNotContain(" DEBUG "));
     }

@@ -1,9 +1,16 @@
 package io.raftlite.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlite.client.DataCheck;
+import io.raftlite.client.RaftClient;
+import io.raftlite.node.NodeConfig;
 import io.raftlite.ports.FreePorts;
+import java.io.File;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,9 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** A cluster of real processes of the built jar, on free ports of this machine or on a {@link Host}. */
-final class RealCluster implements AutoCloseable {
+/**
+ * A cluster of real processes, on free ports of this machine or on a {@link Host}. They run the built jar, with or without groups, or
+ * a {@link Program}. A test can kill, pause, cut off and damage each of them.
+ */
+public final class RealCluster implements AutoCloseable {
     /**
      * Where a node runs.
      *
@@ -36,13 +47,14 @@ final class RealCluster implements AutoCloseable {
         static final Host HERE = new Host("localhost", List.of());
     }
 
+    /** Starts a member that is not the built jar. */
+    public interface Program {
+        /** Starts the member of this name; the cluster knows its address, and where its data belongs. */
+        RunningProcess start(RealCluster cluster, String name);
+    }
+
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-
-    /** The JVM's optimizing compiler (C2) costs more than it gains in processes that run for seconds. */
-    static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
-
-    private static final String HEAP = "-Xmx256m";
 
     private final Path directory;
     private List<String> options;
@@ -51,18 +63,42 @@ final class RealCluster implements AutoCloseable {
     private final TreeMap<String, RunningProcess> processes = new TreeMap<>();
     private final TreeMap<String, String> joined = new TreeMap<>();
     private final TreeMap<String, String> advertised = new TreeMap<>();
+    private final List<RunningProcess> started = new ArrayList<>();
+    private @Nullable Program program;
+    private @Nullable ProxyNetwork network;
+    private @Nullable RaftClient javaClient;
     private boolean hasIds;
     private boolean usesArchive = true;
-    private String heap = HEAP;
+    private String heap = Jars.HEAP;
     private final TreeMap<String, Supplier<Path>> versions = new TreeMap<>();
 
-    RealCluster(Path directory, int size, String... options) {
+    public RealCluster(Path directory, int size, String... options) {
+        this(directory, FreePorts.find(size), options);
+    }
+
+    /** Creates a cluster on ports that a document has been given. */
+    RealCluster(Path directory, List<Integer> free, String... options) {
         this.directory = directory;
         this.options = List.of(options);
-        List<Integer> free = FreePorts.find(size);
-        for (int i = 0; i < size; i++) {
-            ports.put(String.valueOf((char) ('A' + i)), free.get(i));
+        free.forEach(port -> ports.put(String.valueOf((char) ('A' + ports.size())), port));
+    }
+
+    /** Runs this program instead of the built jar, from the next start of each node on. */
+    public RealCluster running(Program member) {
+        program = member;
+        return this;
+    }
+
+    /** Returns the network between the nodes, in which links can be cut. The first call must precede the first start. */
+    ProxyNetwork network() {
+        if (network == null) {
+            network = new ProxyNetwork(this);
         }
+        return network;
+    }
+
+    public Path directory() {
+        return directory;
     }
 
     /** Gives each member its name as its id, so that its address may change. Call it before any node is started. */
@@ -95,68 +131,6 @@ final class RealCluster implements AutoCloseable {
         heap = "-Xmx" + size;
     }
 
-    static Path root() {
-        Path here = Path.of("").toAbsolutePath();
-        return Files.exists(here.resolve("raft-node")) ? here : here.getParent();
-    }
-
-    static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    }
-
-    /** Returns a command that starts a short program with little CPU time. Its collector is not the default one. */
-    static List<String> quickJava(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                java(),
-                C1_ONLY,
-                // Most methods of a short program end before compiling them pays.
-                "-XX:Tier3InvocationThreshold=2000",
-                "-XX:Tier3MinInvocationThreshold=1000",
-                "-XX:Tier3CompileThreshold=15000",
-                "-XX:+UseSerialGC",
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote"));
-        command.addAll(List.of(arguments));
-        return command;
-    }
-
-    static Path nodeJar() {
-        return built("raft-node/target/raft-node.jar");
-    }
-
-    /** Returns the command that starts the JVM of a node. It has the default collector: a node's limits depend on it. */
-    static List<String> nodeJava() {
-        List<String> command = new ArrayList<>(List.of(java(), C1_ONLY, HEAP));
-        command.addAll(ClassDataArchive.NODE.options());
-        return command;
-    }
-
-    /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
-    static List<String> nodeCommand() {
-        List<String> command = nodeJava();
-        command.addAll(List.of("-jar", nodeJar().toString()));
-        return command;
-    }
-
-    static Path clientJar() {
-        return built("raft-client/target/raft-client.jar");
-    }
-
-    private static Path built(String jar) {
-        Path path = root().resolve(jar);
-        if (!Files.exists(path)) {
-            throw new IllegalStateException(jar + " is missing: these tests run the built jars, by mvn verify");
-        }
-        return path;
-    }
-
-    /** Returns the command that starts the client's jar as quickly as possible, without its arguments. */
-    static List<String> clientCommand() {
-        List<String> command = quickJava("-jar", clientJar().toString());
-        command.addAll(1, ClassDataArchive.CLIENT.options());
-        return command;
-    }
-
     List<String> names() {
         return List.copyOf(ports.keySet());
     }
@@ -166,7 +140,7 @@ final class RealCluster implements AutoCloseable {
         return names().stream().filter(other -> !other.equals(name)).findFirst().orElseThrow();
     }
 
-    String url(String name) {
+    public String url(String name) {
         return "http://" + host(name).address() + ":" + ports.get(name);
     }
 
@@ -181,7 +155,7 @@ final class RealCluster implements AutoCloseable {
     }
 
     /** Sets the address that a node advertises to the others, from its next start on. */
-    void advertise(String name, String url) {
+    public void advertise(String name, String url) {
         advertised.put(name, url);
     }
 
@@ -200,7 +174,7 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
-    int port(String name) {
+    public int port(String name) {
         return ports.get(name);
     }
 
@@ -213,16 +187,36 @@ final class RealCluster implements AutoCloseable {
         return processes.firstEntry().getValue();
     }
 
+    /** Starts all nodes, and waits until they are ready. */
+    void startReady() {
+        startAll();
+        names().forEach(this::awaitReady);
+    }
+
     /** Starts a node with the same line as the first time, unless {@link #options} were given since. */
-    RunningProcess start(String name) {
-        List<String> command = new ArrayList<>(host(name).commandPrefix());
-        Path jar = versions.getOrDefault(name, RealCluster::nodeJar).get();
-        if (!jar.equals(nodeJar())) {
-            command.addAll(quickJava(HEAP, "-jar", jar.toString()));
-        } else {
-            command.addAll(usesArchive ? nodeCommand() : List.of(java(), C1_ONLY, HEAP, "-jar", jar.toString()));
+    public RunningProcess start(String name) {
+        RunningProcess process =
+                program == null ? RunningProcess.start(directory, command(name)) : program.start(this, name);
+        // A proxy may look up the new pid at once, to identify its caller.
+        synchronized (processes) {
+            processes.put(name, process);
         }
-        command.replaceAll(option -> option.equals(HEAP) ? heap : option);
+        started.add(process);
+        return process;
+    }
+
+    private List<String> command(String name) {
+        List<String> command = new ArrayList<>(host(name).commandPrefix());
+        Path jar = versions.getOrDefault(name, Jars::nodeJar).get();
+        if (!jar.equals(Jars.nodeJar())) {
+            command.addAll(Jars.quickJava(Jars.HEAP, "-jar", jar.toString()));
+        } else {
+            command.addAll(
+                    usesArchive
+                            ? Jars.nodeCommand()
+                            : List.of(Jars.java(), Jars.C1_ONLY, Jars.HEAP, "-jar", jar.toString()));
+        }
+        command.replaceAll(option -> option.equals(Jars.HEAP) ? heap : option);
         command.addAll(List.of("--id", name, "--port", String.valueOf(ports.get(name))));
         String peers = names().stream()
                 .filter(peer -> !peer.equals(name) && !joined.containsKey(peer))
@@ -237,12 +231,33 @@ final class RealCluster implements AutoCloseable {
             command.addAll(List.of("--peers", peers));
         }
         command.addAll(options);
-        RunningProcess process = RunningProcess.start(directory, command);
-        // A proxy may look up the new pid at once, to identify its caller.
-        synchronized (processes) {
-            processes.put(name, process);
+        return command;
+    }
+
+    /** Returns the arguments from which {@link #config} makes the settings of a {@link Program}. */
+    public List<String> arguments(String name) {
+        List<String> arguments = new ArrayList<>(List.of(name, advertised(name), String.valueOf(port(name))));
+        names().stream()
+                .filter(member -> !joined.containsKey(member))
+                .forEach(founder -> arguments.add(founder + "=" + advertised(founder)));
+        return arguments;
+    }
+
+    /** Returns the settings of a program that was started with {@link #arguments}. One that is no founder joins the first founder. */
+    public static NodeConfig.Builder config(String cluster, List<String> arguments) {
+        TreeMap<String, URI> founders = new TreeMap<>();
+        for (String founder : arguments.subList(3, arguments.size())) {
+            String[] parts = founder.split("=", 2);
+            founders.put(parts[0], URI.create(parts[1]));
         }
-        return process;
+        String name = arguments.get(0);
+        NodeConfig.Builder config = founders.containsKey(name)
+                ? NodeConfig.builder(cluster, name, founders)
+                : NodeConfig.joining(
+                        name,
+                        URI.create(arguments.get(1)),
+                        founders.firstEntry().getValue());
+        return config.listen("127.0.0.1", Integer.parseInt(arguments.get(2)));
     }
 
     /** Starts a new node that asks the node {@code via} to become a member. */
@@ -252,7 +267,7 @@ final class RealCluster implements AutoCloseable {
     }
 
     /** Gives a new node its address; once it is started, it asks the node {@code via} to become a member. */
-    void prepare(String name, String via) {
+    public void prepare(String name, String via) {
         ports.put(name, FreePorts.next());
         joined.put(name, via);
     }
@@ -269,15 +284,53 @@ final class RealCluster implements AutoCloseable {
     }
 
     /** Deletes all that a node keeps, as the loss of its disk does. */
-    void wipe(String name) throws IOException {
-        try (Stream<Path> files = Files.walk(data(name))) {
+    public void wipe(String name) throws IOException {
+        delete(data(name));
+    }
+
+    public static void delete(Path tree) throws IOException {
+        try (Stream<Path> files = Files.walk(tree)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         }
     }
 
-    RunningProcess process(String name) {
+    /** Stops a process without its knowledge, as a long pause of its machine does. Its port still accepts connections. */
+    void pause(String name) throws InterruptedException {
+        process(name).signal("STOP");
+    }
+
+    void resume(String name) throws InterruptedException {
+        process(name).signal("CONT");
+    }
+
+    /** Returns the files of a node whose names end with this text, in the order of their paths. The node may delete some meanwhile. */
+    List<Path> files(String name, String ending) {
+        return files(data(name).toFile())
+                .filter(file -> file.toString().endsWith(ending))
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<Path> files(File directory) {
+        File[] children = directory.listFiles();
+        return children == null
+                ? Stream.of(directory.toPath())
+                : Stream.of(children).flatMap(RealCluster::files);
+    }
+
+    /** Changes the byte in the middle of a file. */
+    static void damage(Path file) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(bytes.length() / 2);
+            int before = bytes.read();
+            bytes.seek(bytes.length() / 2);
+            bytes.write(~before);
+        }
+    }
+
+    public RunningProcess process(String name) {
         RunningProcess process = processes.get(name);
         if (process == null) {
             throw new IllegalStateException(name + " was never started");
@@ -292,8 +345,34 @@ final class RealCluster implements AutoCloseable {
         return process;
     }
 
+    /** Runs the command line client, which must succeed. */
+    void requireClient(String... arguments) throws InterruptedException {
+        RunningProcess process = client(arguments);
+        assertThat(process.exitCode()).as(process.text()).isZero();
+    }
+
+    /** Runs a subcommand of {@code raft-node}, which must succeed. */
+    void requireTool(String... arguments) throws InterruptedException {
+        RunningProcess process = tool(arguments);
+        assertThat(process.exitCode()).as(process.text()).isZero();
+    }
+
+    /** Returns a client of the founders, which is closed with this cluster. */
+    RaftClient javaClient() {
+        if (javaClient == null) {
+            javaClient = RaftClient.builder()
+                    .endpoints(names().stream()
+                            .filter(name -> !joined.containsKey(name))
+                            .map(name -> URI.create(url(name)))
+                            .toList())
+                    .timeout(RunningProcess.LIMIT)
+                    .build();
+        }
+        return javaClient;
+    }
+
     RunningProcess beginClient(String... arguments) {
-        List<String> command = clientCommand();
+        List<String> command = Jars.clientCommand();
         command.addAll(List.of("-e", urls()));
         command.addAll(List.of(arguments));
         return RunningProcess.start(directory, command);
@@ -301,7 +380,7 @@ final class RealCluster implements AutoCloseable {
 
     /** Runs a subcommand of {@code raft-node}, and waits for its exit. */
     RunningProcess tool(String... arguments) throws InterruptedException {
-        List<String> command = nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(List.of(arguments));
         RunningProcess process = RunningProcess.start(directory, command);
         process.awaitExit(RunningProcess.LIMIT);
@@ -309,12 +388,17 @@ final class RealCluster implements AutoCloseable {
     }
 
     Optional<JsonObject> status(String name) {
+        return get(name, "/api/v1/status", Duration.ofSeconds(2))
+                .map(response -> JsonParser.parseString(response.body()).getAsJsonObject());
+    }
+
+    /** Returns the response of a node; empty if there is none in time. */
+    Optional<HttpResponse<String>> get(String name, String path, Duration timeout) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(url(name) + "/api/v1/status"))
-                    .timeout(Duration.ofSeconds(2))
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url(name) + path))
+                    .timeout(timeout)
                     .build();
-            HttpResponse<String> response = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-            return Optional.of(JsonParser.parseString(response.body()).getAsJsonObject());
+            return Optional.of(HTTP.send(request, HttpResponse.BodyHandlers.ofString()));
         } catch (IOException unreachable) {
             return Optional.empty();
         } catch (InterruptedException interrupted) {
@@ -416,6 +500,26 @@ final class RealCluster implements AutoCloseable {
                 : "";
     }
 
+    /** Returns whether {@code /readyz} of a node is 200. */
+    public boolean isReady(String name) {
+        return get(name, "/readyz", Duration.ofSeconds(2))
+                .filter(response -> response.statusCode() == 200)
+                .isPresent();
+    }
+
+    void awaitReady(String name) {
+        await(name + " to be ready", () -> isReady(name));
+    }
+
+    /** Waits until this many members of a group have applied the log, and asserts that they have the same data. */
+    static void requireSameData(RaftClient group, int members) {
+        DataCheck check = Awaitility.await()
+                .atMost(RunningProcess.LIMIT)
+                .pollDelay(Duration.ZERO)
+                .until(() -> group.admin().checkData(), found -> found.compared() == members);
+        assertThat(check.differing()).isEmpty();
+    }
+
     /** Waits until {@code name} has applied at least {@code index}. */
     void awaitApplied(String name, long index) throws InterruptedException {
         await(name + " to apply index " + index, () -> status(name)
@@ -431,6 +535,11 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the lines of all processes, also of those that have ended. */
+    List<String> lines() {
+        return started.stream().flatMap(process -> process.lines().stream()).toList();
+    }
+
     String logs() {
         StringBuilder all = new StringBuilder();
         processes.forEach((name, process) -> all.append("---- ")
@@ -443,6 +552,12 @@ final class RealCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.values().forEach(RunningProcess::close);
+        if (javaClient != null) {
+            javaClient.close();
+        }
+        started.forEach(RunningProcess::close);
+        if (network != null) {
+            network.close();
+        }
     }
 }

@@ -669,7 +669,7 @@ class RecoverTest {
         ClusterAdmin admin = admin();
         List<String> commands = await().atMost(WAIT).until(() -> addCommands(admin), found -> found.size() == 2);
         for (String command : commands) {
-            List<String> line = RealCluster.clientCommand();
+            List<String> line = Jars.clientCommand();
             line.addAll(List.of(("--timeout 50s -e " + addresses.get("C") + " " + command).split(" ", -1)));
             try (RunningProcess client = RunningProcess.start(directory, line)) {
                 client.awaitExit(WAIT);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** A process started by a test, with its output; it is stopped by its pid. */
-final class RunningProcess implements AutoCloseable {
+public final class RunningProcess implements AutoCloseable {
     /** A timeout that even a busy machine meets: Java may take half a minute there to start several processes. */
     static final Duration LIMIT = Duration.ofSeconds(90);
 
@@ -33,7 +33,7 @@ final class RunningProcess implements AutoCloseable {
         reader.start();
     }
 
-    static RunningProcess start(Path directory, List<String> command) {
+    public static RunningProcess start(Path directory, List<String> command) {
         return start(directory, command, Map.of());
     }
 
@@ -70,7 +70,7 @@ final class RunningProcess implements AutoCloseable {
         return List.copyOf(lines);
     }
 
-    String text() {
+    public String text() {
         return String.join("\n", lines());
     }
 
@@ -118,7 +118,7 @@ final class RunningProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
@@ -137,7 +137,7 @@ final class RunningProcess implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
@@ -148,7 +148,7 @@ final class RunningProcess implements AutoCloseable {
     }
 
     /** Asks the process to end, as {@code kill} and Ctrl+C do. */
-    int terminate() throws InterruptedException {
+    public int terminate() throws InterruptedException {
         process.destroy();
         return awaitExit(LIMIT);
     }

@@ -51,7 +51,7 @@ class ScalingTest {
 
     @BeforeEach
     void readScripts() throws IOException {
-        String manifests = Files.readString(RealCluster.root().resolve("raft-node/deploy/kubernetes.yaml"));
+        String manifests = Files.readString(Jars.root().resolve("raft-node/deploy/kubernetes.yaml"));
         List<String> scripts = SCRIPT.matcher(manifests)
                 .results()
                 .map((MatchResult script) -> script.group(1))
@@ -78,8 +78,8 @@ class ScalingTest {
 
     private RunningProcess run(String script, int pod) throws IOException {
         Path data = Files.createDirectories(directory.resolve("pod-" + pod));
-        String path = RealCluster.root().resolve("raft-node/bin") + ":"
-                + RealCluster.root().resolve("raft-client/bin") + ":" + System.getenv("PATH");
+        String path = Jars.root().resolve("raft-node/bin") + ":" + Jars.root().resolve("raft-client/bin") + ":"
+                + System.getenv("PATH");
         String founders = IntStream.range(0, FOUNDERS)
                 .mapToObj(founder -> "pod-" + founder + "=" + url(founder))
                 .collect(Collectors.joining(","));
@@ -89,7 +89,7 @@ class ScalingTest {
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "JAVA_OPTS",
-                RealCluster.C1_ONLY,
+                Jars.C1_ONLY,
                 "RAFT_ID",
                 "pod-" + pod,
                 "RAFT_PORT",

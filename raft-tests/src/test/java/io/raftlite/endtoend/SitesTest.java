@@ -41,7 +41,7 @@ class SitesTest {
         cluster = new RealCluster(directory, 3);
         cluster.useIds();
         cluster.prepare("S", "A");
-        network = new ProxyNetwork(cluster);
+        network = cluster.network();
         network.delay("S", DELAY_MILLIS);
         REGION.forEach(name -> start(name, "--groups"));
         try (RaftClient client = connect("A")) {
@@ -90,7 +90,7 @@ class SitesTest {
     void a_tie_breaker_with_the_only_copy_of_a_write_hands_it_to_the_surviving_site() throws Exception {
         cluster = new RealCluster(directory, 3);
         cluster.useIds();
-        network = new ProxyNetwork(cluster);
+        network = cluster.network();
         REGION.forEach(name -> network.delay(name, DELAY_MILLIS));
         start("A");
         start("C", "--priority", "0");
@@ -120,7 +120,7 @@ class SitesTest {
     void a_node_behind_a_slow_link_asks_for_its_share_of_leaders_only_after_it_has_caught_up() throws Exception {
         cluster = new RealCluster(directory, 3);
         cluster.useIds();
-        network = new ProxyNetwork(cluster);
+        network = cluster.network();
         REGION.forEach(name -> start(name, "--groups"));
         List<String> groups = List.of("one", "two", "three", "four");
         try (RaftClient client = connect("A")) {

@@ -29,7 +29,7 @@ class SmallDisksTest {
         List<String> command = List.of(
                 "unshare",
                 "-rm",
-                RealCluster.java(),
+                Jars.java(),
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",

@@ -22,7 +22,7 @@ class SmallHeapGroupsTest {
     @Test
     void a_node_with_a_heap_of_64_mb_creates_and_serves_stores() throws Exception {
         int port = FreePorts.next();
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.replaceAll(option -> option.startsWith("-Xmx") ? "-Xmx64m" : option);
         command.addAll(List.of("--groups", "--id", "A", "--port", String.valueOf(port)));
         try (RunningProcess node = RunningProcess.start(directory, command);

@@ -1,9 +1,9 @@
 package io.raftlite.endtoend;
 
-import static io.raftlite.endtoend.BankCluster.FOUNDERS;
-import static io.raftlite.endtoend.BankCluster.IN_MEMORY;
-import static io.raftlite.endtoend.BankCluster.ROCKSDB;
-import static io.raftlite.endtoend.BankCluster.SQLITE;
+import static io.raftlite.endtoend.Banks.FOUNDERS;
+import static io.raftlite.endtoend.Banks.IN_MEMORY;
+import static io.raftlite.endtoend.Banks.ROCKSDB;
+import static io.raftlite.endtoend.Banks.SQLITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,13 +30,15 @@ class StateOnDiskGuideTest {
     @TempDir
     Path directory;
 
-    private BankCluster cluster;
+    private Banks banks;
+    private RealCluster cluster;
     private TypedClient<Request, Long> bank;
 
     @BeforeEach
     void compile() throws IOException {
-        cluster = new BankCluster(directory);
-        bank = BankCluster.bank(cluster.client());
+        banks = new Banks(directory);
+        cluster = banks.cluster();
+        bank = Banks.bank(cluster.javaClient());
     }
 
     @AfterEach
@@ -48,7 +50,7 @@ class StateOnDiskGuideTest {
     void the_bank_keeps_its_money_when_all_members_are_killed() throws Exception {
         List<String> majority = List.of("A", "B");
         for (long left : List.of(80L, 60L)) {
-            majority.forEach(cluster::startAsShown);
+            majority.forEach(cluster.running(banks.asShown())::start);
             for (String id : majority) {
                 assertThat(cluster.process(id).awaitLine("the sum", line -> line.startsWith("the bank has ")))
                         .isEqualTo("the bank has 100");
@@ -65,88 +67,88 @@ class StateOnDiskGuideTest {
     @ParameterizedTest
     @ValueSource(strings = {SQLITE, ROCKSDB})
     void a_member_joins_and_the_tools_work(String machine) throws Exception {
-        cluster.startFounders(machine);
-        try (BankLoad load = new BankLoad(cluster.client(), 1)) {
+        cluster.running(banks.node(machine)).startReady();
+        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
-            cluster.start("D", machine);
+            cluster.join("D", "A");
             cluster.awaitReady("D");
-            cluster.raftClient("backup", "bank.raft");
-            cluster.raftClient("check", "data");
+            cluster.requireClient("backup", "bank.raft");
+            cluster.requireClient("check", "data");
             load.stopAndAudit();
         }
         long sum = bank.read(new Sum("")).join();
         bank.submit(new Deposit("late", 5)).join();
 
-        cluster.raftClient("backup", "--verify", "bank.raft");
-        cluster.raftClient("restore", "bank.raft", "--force", "--yes");
-        cluster.raftClient("snapshot");
+        cluster.requireClient("backup", "--verify", "bank.raft");
+        cluster.requireClient("restore", "bank.raft", "--force", "--yes");
+        cluster.requireClient("snapshot");
 
         assertThat(bank.read(new Sum("")).join()).isEqualTo(sum);
-        cluster.requireSameData(cluster.client(), 4);
-        cluster.raftClient("status");
-        cluster.raftClient("doctor");
-        cluster.raftClient("usage");
+        RealCluster.requireSameData(cluster.javaClient(), 4);
+        cluster.requireClient("status");
+        cluster.requireClient("doctor");
+        cluster.requireClient("usage");
         cluster.process("D").kill();
-        cluster.raftNode("data", "inspect", "data/D");
-        cluster.raftNode("data", "verify", "data/D");
+        cluster.requireTool("data", "inspect", "data/D");
+        cluster.requireTool("data", "verify", "data/D");
     }
 
     @Tag("long")
     @Test
     void the_last_member_is_recovered_with_its_database_and_another_joins_it() throws Exception {
-        cluster.startFounders(SQLITE);
-        try (BankLoad load = new BankLoad(cluster.client(), 1)) {
+        cluster.running(banks.node(SQLITE)).startReady();
+        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             load.stopAndAudit();
         }
         bank.submit(new Deposit("ann", 5), "once").join();
-        cluster.requireSameData(cluster.client(), 3);
+        RealCluster.requireSameData(cluster.javaClient(), 3);
         long paid = bank.read(new Sum("payee")).join();
         for (String id : FOUNDERS) {
             cluster.process(id).kill();
         }
 
-        cluster.raftNode("recover", "--members", "A", "--data", "data/A", "--yes");
-        cluster.start("A", SQLITE);
+        cluster.requireTool("recover", "--members", "A", "--data", "data/A", "--yes");
+        cluster.running(banks.node(SQLITE)).start("A");
         cluster.awaitReady("A");
-        cluster.start("D", SQLITE);
+        cluster.join("D", "A");
         cluster.awaitReady("D");
 
-        try (RaftClient client = RaftClient.connect(List.of(cluster.address("A")))) {
-            TypedClient<Request, Long> recovered = BankCluster.bank(client);
+        try (RaftClient client = RaftClient.connect(cluster.url("A"))) {
+            TypedClient<Request, Long> recovered = Banks.bank(client);
             assertThat(recovered.submit(new Deposit("ann", 5), "once").join()).isEqualTo(5);
             assertThat(recovered.submit(new Deposit("ann", 1)).join()).isEqualTo(6);
             assertThat(recovered.read(new Sum("payee")).join()).isEqualTo(paid);
-            cluster.requireSameData(client, 2);
+            RealCluster.requireSameData(client, 2);
         }
     }
 
     @Tag("long")
     @Test
     void a_bank_in_memory_moves_to_sqlite_under_load_and_reads_its_old_backup() throws Exception {
-        cluster.startFounders(IN_MEMORY);
+        cluster.running(banks.node(IN_MEMORY)).startReady();
         bank.submit(new Deposit("ann", 0)).join();
-        cluster.client().admin().transfer("A");
-        try (BankLoad load = new BankLoad(cluster.client(), 1)) {
+        cluster.javaClient().admin().transfer("A");
+        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
-            cluster.raftClient("backup", "old.raft");
+            cluster.requireClient("backup", "old.raft");
             for (String id : List.of("C", "B", "A")) {
                 cluster.process(id).terminate();
                 load.awaitTransfers(1_000);
-                cluster.start(id, SQLITE);
+                cluster.running(banks.node(SQLITE)).start(id);
                 cluster.awaitReady(id);
-                assertThat(cluster.client().admin().checkData().differing()).isEmpty();
+                assertThat(cluster.javaClient().admin().checkData().differing()).isEmpty();
             }
             load.stopAndAudit();
         }
-        cluster.requireSameData(cluster.client(), 3);
+        RealCluster.requireSameData(cluster.javaClient(), 3);
         long sum = bank.read(new Sum("")).join();
         bank.submit(new Deposit("late", 5)).join();
 
-        cluster.raftClient("restore", "old.raft", "--force", "--yes");
+        cluster.requireClient("restore", "old.raft", "--force", "--yes");
 
         assertThat(bank.read(new Sum("")).join()).isEqualTo(sum);
-        cluster.requireSameData(cluster.client(), 3);
+        RealCluster.requireSameData(cluster.javaClient(), 3);
     }
 
     @Tag("long")
@@ -154,48 +156,48 @@ class StateOnDiskGuideTest {
     void a_member_in_memory_takes_a_database_neither_from_the_leader_nor_from_a_backup_until_it_is_upgraded()
             throws Exception {
         for (String id : List.of("A", "B")) {
-            cluster.start(id, SQLITE);
+            cluster.running(banks.node(SQLITE)).start(id);
         }
-        try (BankLoad load = new BankLoad(cluster.client(), 1)) {
+        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
             load.awaitTransfers(2_000);
             load.stopAndAudit();
         }
 
-        RunningProcess old = cluster.start("C", IN_MEMORY);
+        RunningProcess old = cluster.running(banks.node(IN_MEMORY)).start("C");
         old.awaitLine("the advice", line -> line.endsWith("start this member with the leader's program"));
         Path backup = directory.resolve("bank.raft");
-        cluster.client().admin().backup(backup);
-        assertThatThrownBy(() -> cluster.client().admin().forced().restore(backup))
+        cluster.javaClient().admin().backup(backup);
+        assertThatThrownBy(() -> cluster.javaClient().admin().forced().restore(backup))
                 .isInstanceOf(RaftClientException.Refused.class)
                 .hasMessageContainingAll("member C", "database");
 
         old.terminate();
-        cluster.start("C", SQLITE);
+        cluster.running(banks.node(SQLITE)).start("C");
         cluster.awaitReady("C");
 
-        cluster.requireSameData(cluster.client(), 3);
+        RealCluster.requireSameData(cluster.javaClient(), 3);
     }
 
     @Tag("long")
     @Test
     void groups_on_sqlite_and_on_rocksdb_catch_up_after_their_node_was_down() throws Exception {
         String both = SQLITE + "," + ROCKSDB;
-        FOUNDERS.forEach(id -> cluster.start(id, both));
-        RaftClient sqlite = cluster.client().group("bank");
-        RaftClient rocksdb = cluster.client().group("rocksbank");
+        FOUNDERS.forEach(id -> cluster.running(banks.node(both)).start(id));
+        RaftClient sqlite = cluster.javaClient().group("bank");
+        RaftClient rocksdb = cluster.javaClient().group("rocksbank");
         try (BankLoad first = new BankLoad(sqlite, 1);
                 BankLoad second = new BankLoad(rocksdb, 2)) {
             first.awaitTransfers(100);
             cluster.process("C").kill();
             first.awaitTransfers(1_000);
             second.awaitTransfers(1_000);
-            cluster.start("C", both);
+            cluster.running(banks.node(both)).start("C");
             first.stopAndAudit();
             second.stopAndAudit();
         }
 
-        cluster.requireSameData(sqlite, 3);
-        cluster.requireSameData(rocksdb, 3);
-        cluster.raftClient("doctor");
+        RealCluster.requireSameData(sqlite, 3);
+        RealCluster.requireSameData(rocksdb, 3);
+        cluster.requireClient("doctor");
     }
 }

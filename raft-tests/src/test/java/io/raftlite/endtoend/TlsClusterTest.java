@@ -41,7 +41,7 @@ class TlsClusterTest {
 
     @BeforeEach
     void makeCertificates() throws Exception {
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(List.of("certs", "--out", "certs", "A=localhost", "B=localhost", "C=localhost", "client"));
         RunningProcess certificates = RunningProcess.start(directory, command);
         assertThat(certificates.awaitExit(TIMEOUT)).as(certificates.text()).isZero();
@@ -71,7 +71,7 @@ class TlsClusterTest {
 
     /** Starts a node with peers that are given without ids, as most people do. */
     private void start(String name, String scheme, String... more) {
-        List<String> command = RealCluster.nodeCommand();
+        List<String> command = Jars.nodeCommand();
         command.addAll(List.of("--id", name, "--port", String.valueOf(ports.get(NAMES.indexOf(name)))));
         command.add("--peers");
         command.add(NAMES.stream()

@@ -124,8 +124,8 @@ class UndoDeleteTest {
     }
 
     private RunningProcess begin(String commands) {
-        String script = commands.replace("raft-node ", quoted(RealCluster.nodeCommand()))
-                .replace("raft-client ", quoted(RealCluster.clientCommand()));
+        String script = commands.replace("raft-node ", quoted(Jars.nodeCommand()))
+                .replace("raft-client ", quoted(Jars.clientCommand()));
         RunningProcess shell =
                 RunningProcess.start(directory, List.of("sh", "-ec", script), Map.of("RAFT_ENDPOINTS", cluster.urls()));
         shells.add(shell);

@@ -61,7 +61,7 @@ final class Wine implements AutoCloseable {
 
     /** Returns a Java command whose first word is replaced by this JDK's launcher. */
     List<String> java(List<String> words) {
-        List<String> command = new ArrayList<>(List.of(javaExe(), RealCluster.C1_ONLY));
+        List<String> command = new ArrayList<>(List.of(javaExe(), Jars.C1_ONLY));
         for (int i = 1; i < words.size(); i++) {
             command.add(words.get(i - 1).equals("-cp") ? words.get(i).replace(':', ';') : words.get(i));
         }

@@ -98,9 +98,11 @@ class WineTest {
         Readme own = readme.section("Your own state machine");
         Files.writeString(directory.resolve("Counter.java"), own.blocks("java").get(0));
 
-        try (CounterCluster members = new CounterCluster(
-                id -> java(own.shellLines().get(CounterCluster.IDS.indexOf(id)).words()), ports.get(0))) {
-            members.countThroughTheKillOfTheirLeader();
+        try (RealCluster members = Counters.cluster(
+                directory,
+                ports,
+                id -> java(own.shellLines().get(Counters.IDS.indexOf(id)).words()))) {
+            Counters.countThroughTheKillOfTheirLeader(members);
         }
     }
 
@@ -187,26 +189,27 @@ class WineTest {
     /** Not with RocksDB: under Wine 8 it hangs when it is closed, even in a program that does nothing else. */
     @Test
     void a_database_goes_to_a_new_member_and_is_restored() throws Exception {
-        String machine = BankCluster.SQLITE;
-        try (BankCluster cluster = new BankCluster(directory, wine::java)) {
-            var bank = BankCluster.bank(cluster.client());
-            cluster.startFounders(machine);
-            try (BankLoad load = new BankLoad(cluster.client(), 1)) {
+        String machine = Banks.SQLITE;
+        Banks banks = new Banks(directory);
+        try (RealCluster cluster = banks.cluster().running(banks.node(machine, wine::java))) {
+            var bank = Banks.bank(cluster.javaClient());
+            cluster.startReady();
+            try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
                 load.awaitTransfers(1_000);
                 load.stopAndAudit();
             }
-            cluster.start("D", machine);
+            cluster.join("D", "A");
             cluster.awaitReady("D");
             long sum = bank.read(new Sum("")).join();
-            cluster.raftClient("backup", "bank.raft");
+            cluster.requireClient("backup", "bank.raft");
             bank.submit(new Deposit("late", 5)).join();
-            cluster.raftClient("restore", "bank.raft", "--force", "--yes");
+            cluster.requireClient("restore", "bank.raft", "--force", "--yes");
             cluster.process("A").kill();
-            cluster.start("A", machine);
+            cluster.start("A");
             cluster.awaitReady("A");
 
             assertThat(bank.read(new Sum("")).join()).isEqualTo(sum);
-            cluster.requireSameData(cluster.client(), 4);
+            RealCluster.requireSameData(cluster.javaClient(), 4);
             assertThat(cluster.lines()).noneMatch(line -> line.contains("cannot delete"));
         }
     }
@@ -242,7 +245,7 @@ class WineTest {
 
     /** Runs the launcher of a module in cmd. */
     private RunningProcess launch(String module, String arguments) {
-        String launcher = Wine.path(RealCluster.root().resolve(module + "/bin/" + module + ".cmd"));
+        String launcher = Wine.path(Jars.root().resolve(module + "/bin/" + module + ".cmd"));
         return start(wine.command(List.of("cmd", "/c", launcher + " " + arguments)));
     }
 
@@ -252,9 +255,7 @@ class WineTest {
         for (String word : words) {
             command.add(
                     word.endsWith(".jar")
-                            ? RealCluster.root()
-                                    .resolve(word.replace("../", ""))
-                                    .toString()
+                            ? Jars.root().resolve(word.replace("../", "")).toString()
                             : word);
         }
         if (words.get(2).endsWith("raft-client.jar")) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(SkipReason.class)
 class DashboardBrowserTest {
     /** Where the tests leave pictures of the page; the README shows one of them. */
-    private static final Path PICTURES = RealCluster.root().resolve("raft-tests/target/ui");
+    private static final Path PICTURES = Jars.root().resolve("raft-tests/target/ui");
 
     private static final String HEALTHY = "Healthy, tolerates 1 failure";
     private static final String DEGRADED = "Degraded, tolerates no failure";
@@ -196,8 +196,7 @@ class DashboardBrowserTest {
     @Test
     void the_demo_kills_a_chosen_node_and_cuts_and_heals_the_network() throws Exception {
         int port = FreePorts.findRow(4);
-        List<String> demo =
-                List.of(RealCluster.java(), "-jar", RealCluster.nodeJar().toString(), "demo");
+        List<String> demo = List.of(Jars.java(), "-jar", Jars.nodeJar().toString(), "demo");
         try (RunningProcess process = RunningProcess.start(
                 directory,
                 Stream.concat(demo.stream(), Stream.of("--port", String.valueOf(port)))

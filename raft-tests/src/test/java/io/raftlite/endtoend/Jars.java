@@ -1,0 +1,79 @@
+package io.raftlite.endtoend;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The built jars, and the commands that start them quickly. */
+public final class Jars {
+
+    /** The JVM's optimizing compiler (C2) costs more than it gains in processes that run for seconds. */
+    static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
+
+    static final String HEAP = "-Xmx256m";
+
+    private Jars() {}
+
+    static Path root() {
+        Path here = Path.of("").toAbsolutePath();
+        return Files.exists(here.resolve("raft-node")) ? here : here.getParent();
+    }
+
+    public static String java() {
+        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    }
+
+    /** Returns a command that starts a short program with little CPU time. Its collector is not the default one. */
+    static List<String> quickJava(String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                java(),
+                C1_ONLY,
+                // Most methods of a short program end before compiling them pays.
+                "-XX:Tier3InvocationThreshold=2000",
+                "-XX:Tier3MinInvocationThreshold=1000",
+                "-XX:Tier3CompileThreshold=15000",
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    static Path nodeJar() {
+        return built("raft-node/target/raft-node.jar");
+    }
+
+    /** Returns the command that starts the JVM of a node. It has the default collector: a node's limits depend on it. */
+    static List<String> nodeJava() {
+        List<String> command = new ArrayList<>(List.of(java(), C1_ONLY, HEAP));
+        command.addAll(ClassDataArchive.NODE.options());
+        return command;
+    }
+
+    /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
+    static List<String> nodeCommand() {
+        List<String> command = nodeJava();
+        command.addAll(List.of("-jar", nodeJar().toString()));
+        return command;
+    }
+
+    static Path clientJar() {
+        return built("raft-client/target/raft-client.jar");
+    }
+
+    private static Path built(String jar) {
+        Path path = root().resolve(jar);
+        if (!Files.exists(path)) {
+            throw new IllegalStateException(jar + " is missing: these tests run the built jars, by mvn verify");
+        }
+        return path;
+    }
+
+    /** Returns the command that starts the client's jar as quickly as possible, without its arguments. */
+    static List<String> clientCommand() {
+        List<String> command = quickJava("-jar", clientJar().toString());
+        command.addAll(1, ClassDataArchive.CLIENT.options());
+        return command;
+    }
+}
