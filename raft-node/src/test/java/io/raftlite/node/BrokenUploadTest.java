@@ -4,16 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import okhttp3.Connection;
 import okhttp3.ConnectionPool;
@@ -35,8 +33,8 @@ class BrokenUploadTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String KEYS = "/groups/orders/api/v1/kv";
     private static final int UPLOADS = 8;
-    private static final Map<String, URI> MEMBERS = new TreeMap<>();
-    private static final List<RaftGroups> NODES = new ArrayList<>();
+    private static final LocalNodes<RaftGroups> NODES = new LocalNodes<>();
+    private static final Map<String, URI> MEMBERS = NODES.addresses();
     private static final OkHttpClient HTTP = new OkHttpClient.Builder()
             .protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE))
             .readTimeout(LIMIT)
@@ -47,14 +45,14 @@ class BrokenUploadTest {
 
     @BeforeAll
     static void start() throws Exception {
-        List.of("A", "B").forEach(name -> MEMBERS.put(name, URI.create("http://127.0.0.1:" + FreePorts.next())));
+        NODES.reserveAt("http://127.0.0.1", "A", "B");
         for (String name : MEMBERS.keySet()) {
             NodeConfig config = NodeConfig.builder("uploads", name, MEMBERS)
                     .data(directory.resolve(name))
                     .build();
-            NODES.add(RaftGroups.builder(config).stores().start());
+            NODES.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get(0)
+        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get("A")
                 .create("orders", "store", Set.of("B"), LIMIT)
                 .join());
         await().atMost(LIMIT).until(() -> uploadWhole("A").startsWith("200"));
@@ -62,7 +60,7 @@ class BrokenUploadTest {
 
     @AfterAll
     static void stop() {
-        NODES.forEach(RaftGroups::close);
+        NODES.close();
     }
 
     @ParameterizedTest

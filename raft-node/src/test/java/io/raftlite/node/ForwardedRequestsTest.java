@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.RequestBody;
@@ -37,8 +37,8 @@ class ForwardedRequestsTest {
             .commonName("authority")
             .certificateAuthority(0)
             .build();
-    private static final Map<String, URI> MEMBERS = new TreeMap<>();
-    private static final List<RaftGroups> NODES = new ArrayList<>();
+    private static final LocalNodes<RaftGroups> NODES = new LocalNodes<>();
+    private static final Map<String, URI> MEMBERS = NODES.addresses();
     private static final OkHttpClient HTTP = client();
 
     @TempDir
@@ -51,9 +51,7 @@ class ForwardedRequestsTest {
                 directory.resolve("tokens"),
                 "ops admin " + hash("ops") + "\nci write app/ " + hash("ci")
                         + "\nweb read cert:web\nnode admin cert:A\n");
-        for (String name : List.of("A", "B", "C")) {
-            MEMBERS.put(name, URI.create("https://localhost:" + FreePorts.next()));
-        }
+        NODES.reserveAt("https://localhost", "A", "B", "C");
         for (String name : MEMBERS.keySet()) {
             HeldCertificate own =
                     certificate(name).addSubjectAlternativeName("localhost").build();
@@ -65,9 +63,9 @@ class ForwardedRequestsTest {
                             Files.writeString(directory.resolve(name + ".key"), own.privateKeyPkcs8Pem()),
                             ca))
                     .build();
-            NODES.add(RaftGroups.builder(config).stores().start());
+            NODES.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get(0)
+        await().atMost(LIMIT).ignoreExceptions().until(() -> NODES.get("A")
                 .create("orders", "store", Set.of("B", "C"), LIMIT)
                 .join());
         await().atMost(LIMIT)
@@ -76,7 +74,7 @@ class ForwardedRequestsTest {
 
     @AfterAll
     static void stop() {
-        NODES.forEach(RaftGroups::close);
+        NODES.close();
     }
 
     private static String hash(String token) {

@@ -10,6 +10,7 @@ import io.raftlite.ConfigurationChange.Add;
 import io.raftlite.ConfigurationChange.Remove;
 import io.raftlite.NodeId;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,8 +33,8 @@ class GroupOperationsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> founders = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> founders = nodes.addresses();
 
     @BeforeEach
     void startThree() throws Exception {
@@ -66,7 +66,7 @@ class GroupOperationsTest {
 
     @AfterEach
     void stop() {
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private static void done(CompletableFuture<Boolean> operation) throws Exception {

@@ -9,7 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.GroupFile;
 import io.raftlite.node.storage.OfflineData;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -41,21 +41,19 @@ class OneLogTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> urls = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> urls = nodes.addresses();
     private final Map<String, RaftNode> plain = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
 
     @BeforeEach
     void choosePorts() throws IOException {
-        for (String id : List.of("A", "B", "C")) {
-            urls.put(id, URI.create("http://localhost:" + FreePorts.next()));
-        }
+        nodes.reserve("A", "B", "C");
     }
 
     @AfterEach
     void stop() {
         plain.values().parallelStream().forEach(RaftNode::close);
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private NodeConfig alone(String disk, Duration electionTimeout) {

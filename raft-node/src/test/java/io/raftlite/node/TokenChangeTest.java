@@ -3,7 +3,7 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
@@ -34,15 +33,15 @@ class TokenChangeTest {
             .certificateAuthority(0)
             .build();
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final List<RaftGroups> nodes = new ArrayList<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
 
     @TempDir
     Path directory;
 
     @AfterEach
     void stop() {
-        nodes.forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private Path writeTokens(String node, String... namesAndRoles) throws IOException {
@@ -56,7 +55,7 @@ class TokenChangeTest {
     }
 
     private void start(String... linesOfA) throws Exception {
-        List.of("A", "B").forEach(name -> members.put(name, URI.create("https://localhost:" + FreePorts.next())));
+        nodes.reserveAt("https://localhost", "A", "B");
         for (String name : members.keySet()) {
             HeldCertificate own = new HeldCertificate.Builder()
                     .commonName(name)
@@ -72,9 +71,9 @@ class TokenChangeTest {
                     .tokens(name.equals("A") ? writeTokens(name, linesOfA) : writeTokens(name, "ops admin"))
                     .tls(tls)
                     .build();
-            nodes.add(RaftGroups.builder(config).stores().start());
+            nodes.put(name, RaftGroups.builder(config).stores().start());
         }
-        await().atMost(LIMIT).ignoreExceptions().until(() -> nodes.get(0)
+        await().atMost(LIMIT).ignoreExceptions().until(() -> nodes.get("A")
                 .create("orders", "store", Set.of("B"), LIMIT)
                 .join());
     }

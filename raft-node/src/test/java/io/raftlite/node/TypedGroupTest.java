@@ -11,7 +11,7 @@ import io.raftlite.client.TypedClient;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
 import java.net.URI;
@@ -84,7 +84,7 @@ class TypedGroupTest {
         }
     }
 
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
     private final Map<String, Path> tokenFiles = new TreeMap<>();
 
     /** Reaches only the node C. */
@@ -100,8 +100,8 @@ class TypedGroupTest {
                 directory.resolve("tokens"),
                 TokenLine.of(new AccessRights("app", TokenRole.READ, ""), token, Optional.empty())
                                 .text() + "\n");
-        Map<String, URI> members = new TreeMap<>();
-        List.of("A", "B", "C").forEach(id -> members.put(id, URI.create("https://localhost:" + FreePorts.next())));
+        Map<String, URI> members = nodes.addresses();
+        nodes.reserveAt("https://localhost", "A", "B", "C");
         for (String id : members.keySet()) {
             HeldCertificate own = new HeldCertificate.Builder()
                     .commonName(id)
@@ -142,7 +142,7 @@ class TypedGroupTest {
     @AfterAll
     void close() {
         client.close();
-        nodes.values().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private static <T> T done(CompletableFuture<T> future) throws Exception {
@@ -169,7 +169,7 @@ class TypedGroupTest {
     void a_key_is_applied_once_from_any_node() throws Exception {
         create("keys", "ledger", "A");
 
-        for (String node : nodes.keySet()) {
+        for (String node : nodes.addresses().keySet()) {
             assertThat(done(at(node, "keys").submit(5L, "größe 1"))).isEqualTo(5);
         }
         assertThat(done(at("C", "keys").submit(1L))).isEqualTo(6);
@@ -198,7 +198,7 @@ class TypedGroupTest {
     @Tag("long")
     void commands_are_applied_once_and_waits_continue_while_the_group_moves() throws Exception {
         create("moving", "counter", "A");
-        List<CompletableFuture<Long>> waits = nodes.keySet().stream()
+        List<CompletableFuture<Long>> waits = nodes.addresses().keySet().stream()
                 .map(node -> at(node, "moving").awaitState(0L, sum -> sum < 0, FOREVER))
                 .toList();
         awaitWaiters("moving", 3);
@@ -206,7 +206,7 @@ class TypedGroupTest {
         CompletableFuture<Boolean> move = nodes.get("C").move("moving", "A", "B", LIMIT);
         long sum = 0;
         while (!move.isDone() || (done(move) && nodes.get("A").find("moving").isPresent())) {
-            done(CompletableFuture.allOf(nodes.keySet().stream()
+            done(CompletableFuture.allOf(nodes.addresses().keySet().stream()
                     .map(node -> at(node, "moving").submit(1L))
                     .toArray(CompletableFuture<?>[]::new)));
             sum += 3;

@@ -6,35 +6,30 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.store.KeyValueNode;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Three nodes of the key-value store in this process, in memory, with quick elections. */
 final class LocalCluster implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final List<String> NAMES = List.of("A", "B", "C");
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftNode> nodes = new TreeMap<>();
+    private final LocalNodes<RaftNode> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
 
     LocalCluster() throws NodeException {
-        List<Integer> ports = FreePorts.find(NAMES.size());
-        for (int i = 0; i < ports.size(); i++) {
-            members.put(NAMES.get(i), URI.create("http://localhost:" + ports.get(i)));
-        }
-        for (String name : NAMES) {
+        nodes.reserve("A", "B", "C");
+        for (String name : members.keySet()) {
             nodes.put(
                     name,
                     KeyValueNode.start(NodeConfig.builder("local", name, members)
                             .inMemory()
                             .build()));
         }
-        nodes.values().forEach(node -> node.ready().join());
+        nodes.all().forEach(node -> node.ready().join());
     }
 
     RaftClient client() {
@@ -53,7 +48,7 @@ final class LocalCluster implements AutoCloseable {
     /** Stops the leader permanently, as a crash would. The other two nodes continue. */
     void stopLeader() {
         // On a busy machine, there may be no leader at the moment.
-        CompletableFuture<Object> leader = CompletableFuture.anyOf(nodes.values().stream()
+        CompletableFuture<Object> leader = CompletableFuture.anyOf(nodes.all().stream()
                 .map(node -> node.await(Status::isLeader, LIMIT))
                 .toArray(CompletableFuture[]::new));
         stop(((Status) leader.join()).self().value());
@@ -66,14 +61,11 @@ final class LocalCluster implements AutoCloseable {
     }
 
     void stop(String name) {
-        RaftNode node = nodes.remove(name);
-        if (node != null) {
-            node.close();
-        }
+        nodes.stop(name);
     }
 
     @Override
     public void close() {
-        nodes.values().forEach(RaftNode::close);
+        nodes.close();
     }
 }

@@ -18,7 +18,7 @@ import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.OfflineGroups;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import io.raftlite.sim.Registers;
 import java.io.IOException;
 import java.net.URI;
@@ -48,17 +48,15 @@ class RecoverTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> addresses = new TreeMap<>();
+    private final LocalNodes<RaftGroups> hosts = new LocalNodes<>();
+    private final Map<String, URI> addresses = hosts.addresses();
     private final Map<String, RaftNode> plain = new TreeMap<>();
-    private final Map<String, RaftGroups> hosts = new TreeMap<>();
     private final List<RaftClient> clients = new ArrayList<>();
     private boolean hasGroups;
     private UnaryOperator<NodeConfig.Builder> flags = UnaryOperator.identity();
 
     private void found(String ids) throws Exception {
-        for (String id : ids.split(",", -1)) {
-            addresses.put(id, URI.create("http://localhost:" + FreePorts.next()));
-        }
+        hosts.reserve(ids.split(",", -1));
         start(ids);
     }
 
@@ -84,7 +82,9 @@ class RecoverTest {
     private void stop(String ids) {
         Stream.of(ids.split(",", -1)).parallel().forEach(id -> {
             Optional.ofNullable(plain.get(id)).ifPresent(RaftNode::close);
-            Optional.ofNullable(hosts.get(id)).ifPresent(RaftGroups::close);
+            if (hosts.runs(id)) {
+                hosts.get(id).close();
+            }
         });
     }
 
@@ -252,7 +252,7 @@ class RecoverTest {
         found("A");
         NodeConfig founder = plain.get("A").config();
         write("", "kept");
-        addresses.put("B", URI.create("http://localhost:" + FreePorts.next()));
+        hosts.reserve("B");
         plain.put("B", RaftNode.start(joining("B", "A")));
         awaitVoters("B", "", "A,B");
         stop("A");
@@ -359,7 +359,7 @@ class RecoverTest {
         found("A,B");
         write("", "kept");
         Map<String, URI> founders = new TreeMap<>(addresses);
-        addresses.put("C", URI.create("http://localhost:" + FreePorts.next()));
+        hosts.reserve("C");
         plain.put("C", RaftNode.start(joining("C", "A")));
         awaitVoters("C", "", "A,B,C");
         stop("A,B");
@@ -391,7 +391,7 @@ class RecoverTest {
         write("", "old");
         catchUp("C", "");
         stop("C");
-        addresses.put("D", URI.create("http://localhost:" + FreePorts.next()));
+        hosts.reserve("D");
         plain.put("D", RaftNode.start(joining("D", "A")));
         write("", "kept");
         catchUp("D", "");
@@ -485,7 +485,7 @@ class RecoverTest {
         NodeConfig founder = NodeConfig.builder("raft", "A", alone)
                 .data(directory.resolve("A"))
                 .build();
-        addresses.put("B", URI.create("http://localhost:" + FreePorts.next()));
+        hosts.reserve("B");
         plain.put("B", RaftNode.start(joining("B", "A")));
         awaitVoters("B", "", "A,B");
         stop("B");

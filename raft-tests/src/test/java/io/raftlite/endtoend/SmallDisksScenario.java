@@ -14,7 +14,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -50,8 +50,8 @@ final class SmallDisksScenario {
     private static final int ROW_BYTES = 500_000;
 
     private final Path directory;
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
     private final Map<String, MountedFileSystem> disks = new TreeMap<>();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -77,9 +77,8 @@ final class SmallDisksScenario {
     }
 
     private void fillDatabaseWhileCIsDown() throws Exception {
-        List<Integer> ports = FreePorts.find(NODES.size());
         for (String name : NODES) {
-            members.put(name, URI.create("http://127.0.0.1:" + ports.get(members.size())));
+            nodes.reserveAt("http://127.0.0.1", name);
             disks.put(name, MountedFileSystem.memory(disk(name), name.equals("C") ? "100m" : "400m"));
         }
         for (String name : NODES) {
@@ -88,7 +87,7 @@ final class SmallDisksScenario {
         assertThat(nodes.get("A").create(GROUP, GROUP, Set.of(), WAIT).get(3, MINUTES))
                 .isTrue();
         await("C has the group", () -> nodes.get("C").find(GROUP).isPresent());
-        nodes.remove("C").close();
+        nodes.stop("C");
         for (int i = 0; i < FIRST_ROWS; i++) {
             write(ROW_BYTES);
         }
@@ -145,7 +144,7 @@ final class SmallDisksScenario {
         assertNobodyHasHalted();
 
         for (String name : NODES) {
-            nodes.remove(name).close();
+            nodes.stop(name);
             start(name);
         }
         write(ROW_BYTES);
@@ -169,7 +168,7 @@ final class SmallDisksScenario {
             return false;
         });
         assertThat(doctor()).contains("is full");
-        nodes.remove("B").close();
+        nodes.stop("B");
         disks.get("B").fill();
         start("B");
 
@@ -177,7 +176,7 @@ final class SmallDisksScenario {
             disks.get(name).empty();
             resize(name, 600 * MIB);
         }
-        await("all resume", () -> nodes.values().stream()
+        await("all resume", () -> nodes.all().stream()
                 .allMatch(node ->
                         node.find(GROUP).filter(own -> !own.isStopping()).isPresent()));
         write(1);

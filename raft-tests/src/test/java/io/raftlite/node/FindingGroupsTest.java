@@ -12,6 +12,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,14 +34,11 @@ class FindingGroupsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
 
     private void startThree(boolean hasCatalog) throws Exception {
-        List<Integer> ports = FreePorts.find(3);
-        for (String id : List.of("A", "B", "C")) {
-            members.put(id, URI.create("http://localhost:" + ports.get(members.size())));
-        }
+        nodes.reserve("A", "B", "C");
         for (String id : members.keySet()) {
             start(id, hasCatalog);
         }
@@ -63,7 +60,7 @@ class FindingGroupsTest {
 
     @AfterEach
     void close() {
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private Set<String> described() throws IOException {

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.NodeId;
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClient;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.InputStream;
@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -42,22 +41,21 @@ class OperationsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
     private final HttpClient http = HttpClient.newHttpClient();
     private RaftClient client;
 
     @BeforeEach
     void choosePorts() {
-        List<Integer> ports = FreePorts.find(IDS.size());
-        IDS.forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
+        nodes.reserve(IDS.toArray(String[]::new));
         client = RaftClient.connect(List.copyOf(members.values()));
     }
 
     @AfterEach
     void close() {
         client.close();
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private NodeConfig config(String id) {
@@ -137,7 +135,7 @@ class OperationsTest {
     @Tag("long")
     void the_startup_probe_skips_a_group_without_a_leader_after_a_full_restart() throws Exception {
         startAll();
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
 
         start("A", GROUPS);
         assertThat(get("A", STARTUP_PROBE).statusCode()).isEqualTo(503);

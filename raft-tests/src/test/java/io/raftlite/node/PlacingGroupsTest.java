@@ -11,7 +11,7 @@ import io.raftlite.client.Groups;
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException.Refused;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
@@ -40,17 +39,15 @@ class PlacingGroupsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
     private final Set<String> missesNextSurvey = ConcurrentHashMap.newKeySet();
     private RaftClient client;
     private ClusterAdmin admin;
 
     @BeforeEach
     void start() throws NodeException {
-        List<Integer> ports = FreePorts.find(3);
-        List.of("A", "B", "C")
-                .forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
+        nodes.reserve("A", "B", "C");
         for (String id : members.keySet()) {
             startNode(id, directory.resolve(id));
         }
@@ -79,7 +76,7 @@ class PlacingGroupsTest {
     @AfterEach
     void close() {
         client.close();
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private List<String> nodesOf(String name) {

@@ -10,7 +10,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import io.raftlite.sim.Registers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -43,15 +42,12 @@ class RaftGroupsTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
 
     @BeforeEach
     void start() throws Exception {
-        List<Integer> ports = FreePorts.find(IDS.size());
-        for (int i = 0; i < IDS.size(); i++) {
-            members.put(IDS.get(i), URI.create("http://localhost:" + ports.get(i)));
-        }
+        nodes.reserve(IDS.toArray(String[]::new));
         for (String id : IDS) {
             start(id);
         }
@@ -67,7 +63,7 @@ class RaftGroupsTest {
 
     @AfterEach
     void close() {
-        nodes.values().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private static long add(RaftNode group, long number) {
@@ -76,7 +72,7 @@ class RaftGroupsTest {
 
     @Test
     void each_group_has_a_state_of_its_own_behind_one_port() throws Exception {
-        for (RaftGroups node : nodes.values()) {
+        for (RaftGroups node : nodes.all()) {
             node.store("accounts");
             node.store("orders");
         }
@@ -102,7 +98,7 @@ class RaftGroupsTest {
     @Test
     void a_group_quiesces_and_works_again_also_after_its_leader_has_halted() throws Exception {
         List<RaftNode> orders = new ArrayList<>();
-        for (RaftGroups node : nodes.values()) {
+        for (RaftGroups node : nodes.all()) {
             orders.add(node.group("orders", new Registers()));
         }
         assertThat(add(orders.get(0), 1)).isEqualTo(1);
@@ -188,7 +184,7 @@ class RaftGroupsTest {
     void a_port_reports_which_groups_it_has_and_how_they_are() throws Exception {
         HttpClient browser = HttpClient.newHttpClient();
         assertThat(get(browser, "/readyz").statusCode()).isEqualTo(503);
-        for (RaftGroups node : nodes.values()) {
+        for (RaftGroups node : nodes.all()) {
             node.store("accounts");
             node.store("orders");
         }
@@ -272,7 +268,7 @@ class RaftGroupsTest {
     }
 
     private void startGuarded(AccessRights rights, String token) throws Exception {
-        nodes.remove("A").close();
+        nodes.stop("A");
         Path tokens = directory.resolve("tokens");
         Files.writeString(tokens, TokenLine.of(rights, token, Optional.empty()).text() + "\n");
         nodes.put(
@@ -317,7 +313,7 @@ class RaftGroupsTest {
     @Test
     @Tag("long")
     void each_node_leads_its_share_also_after_it_has_come_back() throws Exception {
-        for (RaftGroups node : nodes.values()) {
+        for (RaftGroups node : nodes.all()) {
             startAll(node);
         }
         awaitShares();
@@ -337,7 +333,7 @@ class RaftGroupsTest {
 
     /** Waits until each node leads one of the three groups. */
     private void awaitShares() {
-        await().atMost(Duration.ofMinutes(1)).until(() -> nodes.values().stream()
+        await().atMost(Duration.ofMinutes(1)).until(() -> nodes.all().stream()
                 .allMatch(node -> node.groups().values().stream()
                                 .filter(group -> group.status().isLeader())
                                 .count()
@@ -418,7 +414,7 @@ class RaftGroupsTest {
         Set<String> two = Set.of("B", "C");
         nodes.get("B").group("sums", two, new Registers());
         RaftNode sums = nodes.get("C").group("sums", two, new Registers());
-        for (RaftGroups node : nodes.values()) {
+        for (RaftGroups node : nodes.all()) {
             node.store("accounts");
         }
         assertThat(add(sums, 3)).isEqualTo(3);

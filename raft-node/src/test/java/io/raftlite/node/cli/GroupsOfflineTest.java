@@ -11,7 +11,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.Sum;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -40,14 +39,12 @@ class GroupsOfflineTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> addresses = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> addresses = nodes.addresses();
     private StringWriter said = new StringWriter();
 
     private void found(String... ids) throws Exception {
-        for (String id : ids) {
-            addresses.put(id, URI.create("http://localhost:" + FreePorts.next()));
-        }
+        nodes.reserve(ids);
         for (String id : ids) {
             start(id);
         }
@@ -69,7 +66,7 @@ class GroupsOfflineTest {
 
     @AfterEach
     void stop() {
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private void create(String group, String... on) throws Exception {

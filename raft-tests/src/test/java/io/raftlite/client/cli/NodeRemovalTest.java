@@ -9,7 +9,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
-import io.raftlite.ports.FreePorts;
+import io.raftlite.ports.LocalNodes;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,16 +35,14 @@ class NodeRemovalTest {
     @TempDir
     Path directory;
 
-    private final Map<String, URI> members = new TreeMap<>();
-    private final Map<String, RaftGroups> nodes = new TreeMap<>();
+    private final LocalNodes<RaftGroups> nodes = new LocalNodes<>();
+    private final Map<String, URI> members = nodes.addresses();
     private final StringWriter output = new StringWriter();
     private RaftClient client;
 
     @BeforeEach
     void start() throws NodeException {
-        List<Integer> ports = FreePorts.find(5);
-        List.of("A", "B", "C", "D", "E")
-                .forEach(id -> members.put(id, URI.create("http://localhost:" + ports.get(members.size()))));
+        nodes.reserve("A", "B", "C", "D", "E");
         for (String id : members.keySet()) {
             NodeConfig config = NodeConfig.builder("shop", id, members)
                     .zone(ZONES.get(id))
@@ -62,7 +59,7 @@ class NodeRemovalTest {
     @AfterEach
     void close() {
         client.close();
-        nodes.values().parallelStream().forEach(RaftGroups::close);
+        nodes.close();
     }
 
     private void create(String name, String... voters) {
