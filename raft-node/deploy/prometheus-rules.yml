@@ -213,6 +213,21 @@ groups:
           summary: "The disk of {{ $labels.node }} in {{ $labels.cluster }} hangs: a write has taken {{ $value | humanizeDuration }} so far"
           description: "Look at the disk and at the log of the system. The node may have to move to another machine."
 
+      # A full disk, a hanging disk, a missing leader and old backups have alerts of their own.
+      - alert: RaftNodeImpaired
+        expr: |
+          max without (member) (label_replace(label_replace(label_join(
+            raft_condition{code!~"stopping|no-leader|catching-up|stepped-aside|disk-full|disk-stalled|backup-failing"},
+            "member", ";", "node", "cluster"),
+            "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
+            "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.node }} in {{ $labels.cluster }} has the condition {{ $labels.code }}"
+          description: "'raft-client doctor' names the cause, and says what to do."
+
       - alert: RaftClockWrong
         expr: |
           max without (member) (label_replace(label_replace(label_join(

@@ -261,6 +261,18 @@ tests:
           - {labels: 'ALERTS{alertname="RaftClockWrong", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
           - {labels: 'ALERTS{alertname="RaftCertificateExpires", alertstate="firing", cluster="c", node="A", severity="ticket"}', value: 1}
 
+  # The state machines of two groups hang at A, and B has stepped aside.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_condition{cluster="c/accounts", node="A/accounts", code="apply-stalled"}', values: "1x10"}
+      - {series: 'raft_condition{cluster="c/orders", node="A/orders", code="apply-stalled"}', values: "1x10"}
+      - {series: 'raft_condition{cluster="c/orders", node="B/orders", code="stepped-aside"}', values: "1x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RaftNodeImpaired", alertstate="firing", cluster="c", code="apply-stalled", node="A", severity="ticket"}', value: 1}
+
   # B and the standby S lag in two groups.
   - interval: 1m
     input_series:

@@ -51,6 +51,7 @@ final class LifecycleHost implements SimMachine {
 
     private boolean isInstalled;
     private boolean isHeld;
+    private boolean hangsMachines;
     private boolean isLost;
     private boolean hasReturned;
     private boolean isOff;
@@ -498,6 +499,15 @@ final class LifecycleHost implements SimMachine {
 
     void stallDisk(long nanos) {
         stalledUntilNanos = now() + nanos;
+    }
+
+    /** Makes each command of the program's state machines hang until this is called with false. */
+    void hangMachines(boolean hangs) {
+        hangsMachines = hangs;
+    }
+
+    boolean hangsMachines() {
+        return hangsMachines;
     }
 
     /** Makes each task of the disk take up to this much longer. */

@@ -139,6 +139,9 @@ final class LifecycleProgram {
     private StateMachine machine(String name) {
         SimJvm own = SimJvm.current();
         NumberList list = new NumberList(step -> {
+            if (host.hangsMachines() && !own.hasEnded()) {
+                own.await(() -> !host.hangsMachines());
+            }
             if (!own.hasEnded()) {
                 // The node would catch the violation.
                 run.eventQueue().in(0, () -> run.checker().data().applied(host, step));

@@ -53,6 +53,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecyclePlacement placement;
     private final OperatorMachine operatorMachine;
     private final Lots random;
+    private final Lots stalls;
     private Optional<byte[]> initialBackup = Optional.empty();
     private boolean hasFaults = true;
     private boolean hasDisaster;
@@ -64,6 +65,7 @@ final class LifecycleRun implements SimWorld {
         this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
         this.nemesis = new LifecycleNemesis(this, new Lots(seed, "nemesis"));
         this.random = new Lots(seed, "clients");
+        this.stalls = new Lots(seed, "stalls");
         this.workload = new LifecycleWorkload(this, random);
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
         this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"));
@@ -220,9 +222,13 @@ final class LifecycleRun implements SimWorld {
         threads.sleep(SECOND);
     }
 
-    /** Keeps a node down. Each group must take a write whose other voters are a majority, before anybody repairs anything. */
+    /** Keeps a node down, or stalled. Each group must take a write whose other voters are a majority, before anybody repairs anything. */
     private void checkLivenessWithout(LifecycleHost absent) {
-        absent.hold();
+        switch ((int) stalls.between(0, 3)) {
+            case 0 -> absent.hangMachines(true);
+            case 1 -> absent.stallDisk(2 * MINORITY_TIMEOUT_NANOS);
+            default -> absent.hold();
+        }
         long deadlineNanos = eventQueue.now() + MINORITY_TIMEOUT_NANOS;
         for (GroupHistory group : operator.liveGroups()) {
             Predicate<NodeId> serves = node -> !node.equals(absent.id())
@@ -248,6 +254,8 @@ final class LifecycleRun implements SimWorld {
                 threads.sleep(SECOND);
             }
         }
+        absent.hangMachines(false);
+        absent.stallDisk(0);
         absent.release();
     }
 

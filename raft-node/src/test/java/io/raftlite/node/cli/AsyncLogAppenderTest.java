@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -74,5 +75,38 @@ class AsyncLogAppenderTest {
         writer.stop();
 
         assertThat(written).hasSizeLessThan(AsyncLogAppender.MAX_LINES).endsWith("warning");
+    }
+
+    /** Logback's appenders stop under the lock with which they write. */
+    @Test
+    void the_process_can_end_while_nobody_reads_its_output() throws Exception {
+        CountDownLatch isWriting = new CountDownLatch(1);
+        AsyncLogAppender blocked = new AsyncLogAppender(new AppenderBase<>() {
+            {
+                start();
+            }
+
+            @Override
+            protected void append(ILoggingEvent line) {
+                isWriting.countDown();
+                try {
+                    gate.await();
+                } catch (InterruptedException end) {
+                    Thread.currentThread().interrupt();
+                }
+            }
+
+            @Override
+            public synchronized void stop() {
+                super.stop();
+            }
+        });
+        blocked.start();
+        blocked.doAppend(
+                new LoggingEvent("", (Logger) LoggerFactory.getLogger("test"), Level.INFO, "line", null, null));
+        isWriting.await();
+
+        assertThat(CompletableFuture.runAsync(blocked::stop)).succeedsWithin(1, TimeUnit.MINUTES);
+        gate.countDown();
     }
 }

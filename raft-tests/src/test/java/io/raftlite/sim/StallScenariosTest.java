@@ -1,0 +1,140 @@
+package io.raftlite.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import io.raftlite.Stall;
+import io.raftlite.replica.Applied;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+/** A leader that runs but does not work lets another voter lead, if that one does better. */
+class StallScenariosTest {
+
+    private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
+
+    private final Simulation cluster = Simulation.of(3)
+            .config(config -> config.requestTimeout(Duration.ofMinutes(10)))
+            .start();
+    private final SimServer first = cluster.awaitLeader();
+    private final SimServer follower =
+            cluster.server(cluster.othersThan(first.id()).get(0));
+
+    StallScenariosTest() {
+        cluster.awaitCalm();
+    }
+
+    private static CompletableFuture<Applied> submit(SimServer server, int bytes) {
+        return server.submit(ByteBuffer.allocate(bytes));
+    }
+
+    private void submitAndRun(SimServer server, long seconds) {
+        var unused = submit(server, 10);
+        cluster.run(Duration.ofSeconds(seconds));
+    }
+
+    private static Set<Stall> stalls(SimServer server) {
+        AtomicReference<Set<Stall>> stalls = new AtomicReference<>(Set.of());
+        server.perform(replica -> stalls.set(replica.stalls()), () -> "a test reads the stalls", 0);
+        return stalls.get();
+    }
+
+    private void loseEntriesOf(NodeId id) {
+        cluster.network()
+                .drop(message -> message instanceof Message.AppendRequest append
+                        && !append.entries().isEmpty()
+                        && (append.envelope().from().equals(id)
+                                || append.envelope().to().equals(id)));
+    }
+
+    @Test
+    void a_leader_whose_machine_hangs_steps_aside_for_a_minute() {
+        first.slowMachine(Duration.ofSeconds(30).toNanos());
+        submitAndRun(first, 6);
+        first.slowMachine(0);
+
+        assertThat(cluster.awaitLeader()).isNotSameAs(first);
+        assertThat(stalls(first)).containsExactly(Stall.APPLY, Stall.STEPPED_ASIDE);
+        cluster.await(submit(cluster.awaitLeader(), 10));
+        cluster.run(Duration.ofSeconds(60));
+        assertThat(stalls(first)).isEmpty();
+    }
+
+    @Test
+    void a_leader_stays_while_a_command_is_slow_at_every_member() {
+        cluster.servers()
+                .forEach(server -> server.slowMachine(Duration.ofSeconds(20).toNanos()));
+        first.slowMachine(Duration.ofSeconds(30).toNanos());
+
+        submitAndRun(first, 29);
+
+        assertThat(first.isLeader()).isTrue();
+        assertThat(stalls(first)).containsExactly(Stall.APPLY);
+    }
+
+    @Test
+    void a_leader_whose_entries_are_lost_steps_aside_and_then_knows_that_it_lacks_those_of_the_next() {
+        loseEntriesOf(first.id());
+        submitAndRun(first, 6);
+
+        assertThat(cluster.awaitLeader()).isNotSameAs(first);
+        cluster.await(submit(cluster.awaitLeader(), 10));
+        cluster.run(Duration.ofSeconds(5));
+        assertThat(stalls(first)).containsExactly(Stall.COMMIT, Stall.STEPPED_ASIDE);
+    }
+
+    @Test
+    void a_leader_stays_if_the_others_could_elect_none_without_it() {
+        follower.crash();
+        loseEntriesOf(first.id());
+        long term = first.status().term();
+
+        submitAndRun(first, 60);
+
+        assertThat(first.isLeader()).isTrue();
+        assertThat(first.status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void a_leader_stays_while_the_disks_of_the_others_hang() {
+        cluster.othersThan(first.id())
+                .forEach(id -> cluster.server(id).storage().hold());
+        var unused = submit(first, 10);
+
+        // The connections break meanwhile, which looks like a loss of the appends.
+        for (int i = 0; i < 20; i++) {
+            cluster.run(Duration.ofSeconds(1));
+            cluster.othersThan(first.id()).forEach(first::disconnected);
+        }
+
+        assertThat(first.isLeader()).isTrue();
+        assertThat(stalls(first)).containsExactly(Stall.COMMIT);
+    }
+
+    @Test
+    void leadership_changes_ever_more_rarely_while_the_entries_of_all_are_lost() {
+        cluster.servers().forEach(server -> loseEntriesOf(server.id()));
+        long term = first.status().term();
+
+        submitAndRun(first, 600);
+
+        // Without a backoff, it would change 150 times.
+        assertThat(cluster.awaitLeader().status().term() - term).isBetween(3L, 20L);
+    }
+
+    @Test
+    void a_follower_whose_machine_hangs_reports_that_and_changes_nothing() {
+        follower.slowMachine(HOUR_NANOS);
+
+        submitAndRun(first, 30);
+
+        assertThat(stalls(follower)).containsExactly(Stall.APPLY);
+        assertThat(stalls(first)).isEmpty();
+        assertThat(first.isLeader()).isTrue();
+    }
+}
