@@ -126,7 +126,7 @@ final class FakeNetwork implements Network {
             this.receiver = other.inbound().accept(lane, new Accepted());
         }
 
-        private boolean forward() throws MalformedException {
+        boolean forward() throws MalformedException {
             ByteBuffer chunk = chunk(requests);
             boolean hasBytes = chunk.hasRemaining();
             if (hasBytes) {

@@ -280,4 +280,18 @@ class LinkTest {
     private PeerCalls calls() {
         return a.transport().calls(Duration.ofSeconds(10), new ByteBudget(1 << 20), LeaderCallsTest.neverDeposed());
     }
+
+    @Test
+    void a_frame_that_takes_longer_than_the_idle_timeout_on_a_slow_link_arrives() throws Exception {
+        bulk.isReceiverLate = true;
+        a.send(append(a, b, 3, command(3, new byte[30_000])));
+
+        for (int i = 0; i < 40; i++) {
+            network.advance(Duration.ofMillis(300));
+            bulk.forward();
+        }
+
+        assertThat(bulk.isClosed).isFalse();
+        assertThat(b.received).hasSize(1);
+    }
 }

@@ -92,6 +92,7 @@ public final class InboundLink {
 
     // Used by the thread that reads.
     private long readNanos;
+    private long signOfLifeNanos;
     private long silentNanos;
     private boolean isActive = true;
     private boolean isWarned;
@@ -127,6 +128,7 @@ public final class InboundLink {
         this.onEnd = onEnd;
         this.lane = lane;
         this.connection = connection;
+        this.signOfLifeNanos = network.nanoTime();
     }
 
     public Lane lane() {
@@ -147,6 +149,12 @@ public final class InboundLink {
         isActive = true;
         readNanos = network.nanoTime();
         frames.read(bytes);
+        if (readNanos - signOfLifeNanos >= timeouts.outboundIdle().toNanos() / 2) {
+            // The sender's probe waits behind a large frame on a slow link. Closing channel 0, which does not exist, is
+            // a keep-alive.
+            signOfLifeNanos = readNanos;
+            respond(LinkFrame.CLOSE, 0);
+        }
         if (hasResponses) {
             hasResponses = false;
             flush();
@@ -174,7 +182,10 @@ public final class InboundLink {
             }
             case CALL -> call(channel, frame.content());
             case OPEN -> open(number, HeaderLines.read(frame.content()));
-            case PROBE -> respond(LinkFrame.PROBE, 0);
+            case PROBE -> {
+                signOfLifeNanos = readNanos;
+                respond(LinkFrame.PROBE, 0);
+            }
             default ->
                 throw new MalformedException("a frame " + frame.kind() + " comes only from the node that was called");
         }
