@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader that runs but does not work lets another voter lead, if that one does better. */
 class StallScenariosTest {
@@ -136,5 +138,49 @@ class StallScenariosTest {
         assertThat(stalls(follower)).containsExactly(Stall.APPLY);
         assertThat(stalls(first)).isEmpty();
         assertThat(first.isLeader()).isTrue();
+    }
+
+    @Test
+    void a_second_handover_goes_to_the_voter_that_has_not_stalled() {
+        first.slowMachine(Duration.ofSeconds(7).toNanos());
+        submitAndRun(first, 6);
+        first.slowMachine(0);
+        SimServer second = cluster.awaitLeader();
+        cluster.run(Duration.ofSeconds(10));
+
+        second.slowMachine(Duration.ofSeconds(7).toNanos());
+        submitAndRun(second, 6);
+
+        assertThat(cluster.awaitLeader()).isNotIn(first, second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"A", "B", "C"})
+    void a_voter_with_priority_0_hands_on_what_a_stalled_leader_has_given_it(String tieBreaker) {
+        Simulation sites = Simulation.of(3)
+                .config(config -> config.build().self().equals(NodeId.of(tieBreaker)) ? config.priority(0) : config)
+                .start();
+        SimServer stalled = sites.awaitLeader();
+        sites.awaitCalm();
+
+        stalled.slowMachine(HOUR_NANOS);
+        var unused = submit(stalled, 10);
+        sites.run(Duration.ofSeconds(15));
+
+        assertThat(sites.awaitLeader().id()).isNotIn(stalled.id(), NodeId.of(tieBreaker));
+    }
+
+    @Test
+    void a_follower_that_restores_a_snapshot_reports_that() {
+        cluster.await(submit(first, 10));
+        cluster.awaitCalm();
+        cluster.await(follower.takeSnapshot());
+        follower.crash();
+        follower.slowMachine(HOUR_NANOS);
+
+        follower.start();
+        submitAndRun(first, 10);
+
+        assertThat(stalls(follower)).contains(Stall.SNAPSHOT);
     }
 }

@@ -57,10 +57,11 @@ class FileChecksTest {
         check.step();
         assertThat(check.damage()).isEmpty();
         check.step();
-        check.step();
+        assertThat(check.step()).as("bytes of a file whose damage is known").isZero();
         assertThat(check.damage()).get().asString().startsWith(SNAPSHOT_FILE + " is damaged at offset");
 
         save(100);
+        check.suspect();
         check.step();
         assertThat(check.damage()).isEmpty();
         assertThat(check.isUrgent()).isFalse();
