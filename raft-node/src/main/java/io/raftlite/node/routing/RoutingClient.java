@@ -55,7 +55,7 @@ public final class RoutingClient implements AutoCloseable {
     private final Map<String, OkHttpClient> requests = new ConcurrentHashMap<>();
 
     /** The open polls at each node, by the address at which its process is probed. Guarded by itself. */
-    private final Map<HttpUrl, Set<Future<?>>> openPolls = new HashMap<>();
+    private final Map<HttpUrl, Set<CompletableFuture<?>>> openPolls = new HashMap<>();
 
     private final OkHttpClient polls;
     private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
@@ -129,7 +129,7 @@ public final class RoutingClient implements AutoCloseable {
      * the poll ends. One probe serves all polls at a node, and wakes no group.
      */
     private void watch(HttpUrl probe, CompletableFuture<?> poll) {
-        Set<Future<?>> atNode;
+        Set<CompletableFuture<?>> atNode;
         synchronized (openPolls) {
             if (!openPolls.containsKey(probe)) {
                 probeLater(probe);
