@@ -6,4 +6,5 @@ module io.raftlite.core {
     exports io.raftlite;
     exports io.raftlite.replica;
     exports io.raftlite.typed;
+    exports io.raftlite.wire;
 }

@@ -10,7 +10,7 @@ package io.raftlite.http.codec;
  *   0  u8   kind
  *   1  u56  channel, chosen by the node that opens it; never used twice on a link
  *   8  u32  length of what follows this field
- *  12       a message ({@link FrameKind}), header lines, a problem document, the bytes of a call, or nothing
+ *  12       a message ({@link io.raftlite.wire.BodyWriter its body}), header lines, a problem document, the bytes of a call, or nothing
  * </pre>
  */
 public enum LinkFrame {
@@ -47,6 +47,9 @@ public enum LinkFrame {
     static final int MAX_FRAME_BYTES = 16 << 20;
 
     static final int LABEL_BYTES = 8;
+
+    /** The size of the length field, which does not count itself. */
+    static final int LENGTH_BYTES = 4;
 
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final LinkFrame[] BY_CODE = values();

@@ -13,7 +13,7 @@ public final class LinkReader {
     /** An array that grew beyond this size for a large frame is not reused. */
     private static final int KEEP_BYTES = 256 << 10;
 
-    private static final int HEAD_BYTES = LinkFrame.LABEL_BYTES + FrameKind.LENGTH_BYTES;
+    private static final int HEAD_BYTES = LinkFrame.LABEL_BYTES + LinkFrame.LENGTH_BYTES;
 
     private final Sink sink;
     private int maxBytes = LinkFrame.MAX_SMALL_BYTES;
@@ -56,7 +56,7 @@ public final class LinkReader {
     /** Reads the label and length of a frame, and returns where it ends. */
     private int readHead(byte[] bytes, int at) throws MalformedException {
         long label = Frame.get(bytes, at, LinkFrame.LABEL_BYTES);
-        long length = Frame.get(bytes, at + LinkFrame.LABEL_BYTES, FrameKind.LENGTH_BYTES);
+        long length = Frame.get(bytes, at + LinkFrame.LABEL_BYTES, LinkFrame.LENGTH_BYTES);
         frame.kind = LinkFrame.of(label);
         int limit = Math.min(maxBytes, frame.kind.maxBytes());
         if (length > limit) {

@@ -1,25 +1,22 @@
-package io.raftlite.http.codec;
+package io.raftlite.wire;
 
 import java.util.stream.IntStream;
 
 /**
- * The kinds of frames that carry Raft messages, at least one for each type. The numbers are part of the protocol.
+ * The kinds of message bodies, at least one for each type of message. The numbers are part of the protocol.
  *
- * <p>A frame is, with all numbers big-endian:
+ * <p>A body is, with all numbers big-endian:
  *
  * <pre>
- *   0  u32  length of what follows this field
- *   4  u32  CRC32C of what follows, except for the entries of an append, which have their own checksums
- *   8  u8   kind
- *   9  u64  session
- *  17  u64  nonce
- *  25  u64  term
- *  33  the fields of the kind, in the order of its message: 8 bytes per number, 1 per flag; the last may have the rest
+ *   0  u32  CRC32C of what follows, except for the entries of an append, which have their own checksums
+ *   4  u8   kind
+ *   5  u64  session
+ *  13  u64  nonce
+ *  21  u64  term
+ *  29  the fields of the kind, in the order of its message: 8 bytes per number, 1 per flag; the last may have the rest
  * </pre>
- *
- * <p>Sender and receiver are named once, in the headers that open the channel.
  */
-enum FrameKind {
+enum BodyKind {
     PRE_VOTE_REQUEST(1, "nn"),
     PRE_VOTE_RESPONSE(2, "fnn"),
     VOTE_REQUEST(3, "nnf"),
@@ -40,23 +37,21 @@ enum FrameKind {
     /** The heartbeat response of a node that has quiesced. */
     QUIESCE_HEARTBEAT_RESPONSE(16, "nnnn");
 
-    /** The size of the length field, which does not count itself. */
-    static final int LENGTH_BYTES = 4;
-    /** The size of the checksum, with which the bytes after the length begin. */
+    /** The size of the checksum, with which a body begins. */
     static final int CRC_BYTES = 4;
 
     /** The maximum number of fields of a kind. */
     static final int MAX_FIELDS = 6;
 
     /** The constants are declared in the order of their codes, which start at 1. */
-    private static final FrameKind[] BY_CODE = values();
+    private static final BodyKind[] BY_CODE = values();
 
     private final int code;
     private final String fields;
     private final int fixedBytes;
 
     /** @param fields a letter for each: n for a number, f for a flag */
-    FrameKind(int code, String fields) {
+    BodyKind(int code, String fields) {
         this.code = code;
         this.fields = fields;
         this.fixedBytes = CRC_BYTES
@@ -77,7 +72,7 @@ enum FrameKind {
         return code;
     }
 
-    /** Returns the length of a frame of this kind without its variable tail. */
+    /** Returns the length of a body of this kind without its variable tail. */
     int fixedBytes() {
         return fixedBytes;
     }
@@ -87,10 +82,10 @@ enum FrameKind {
         return this == APPEND_REQUEST || this == INSTALL_SNAPSHOT;
     }
 
-    static FrameKind of(int code) throws MalformedException {
+    static BodyKind of(int code) {
         if (code <= 0 || code > BY_CODE.length) {
-            throw new MalformedException(
-                    "frame has the unknown kind " + code + ": the sender may be of a newer version");
+            throw new IllegalArgumentException(
+                    "has the unknown kind " + code + ": the sender may be of a newer version");
         }
         return BY_CODE[code - 1];
     }
