@@ -4,6 +4,7 @@ module io.raftlite.core {
     requires static org.jspecify;
 
     exports io.raftlite;
+    exports io.raftlite.driver;
     exports io.raftlite.replica;
     exports io.raftlite.typed;
     exports io.raftlite.wire;

@@ -1,5 +1,6 @@
 package io.raftlite.node.engine;
 
+import io.raftlite.driver.ReplicaLoop;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * simulation. Its queues are bounded by the number of groups. Thread-safe, but only one thread runs rounds.
  */
 public final class GroupScheduler implements AutoCloseable {
-    public static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = ReplicaLoop.NEVER;
 
     private static final Logger logger = LoggerFactory.getLogger(GroupScheduler.class);
 
