@@ -250,6 +250,12 @@ final class Applier {
         return copied(new Applied(result, index, term));
     }
 
+    Applied inspect(Runnable inspection, long term) {
+        requireNotFailed(new EntryId(appliedIndex, term));
+        inspection.run();
+        return new Applied(ByteBuffer.allocate(0), appliedIndex, term);
+    }
+
     /** Returns the owner of a session, as it was given to {@link Replica#register(long, CompletableFuture)}. */
     Applied owner(long session, long term) {
         return number(sessions.owner(session), term);

@@ -536,6 +536,11 @@ public final class Replica {
         });
     }
 
+    /** Runs {@code inspection} between two commands of the state machine, as a linearizable read. It must change nothing. */
+    public void inspect(Runnable inspection, CompletableFuture<Applied> future) {
+        ask((applier, term) -> applier.inspect(inspection, term), future);
+    }
+
     /** Changes the members; completes with the index of the change when it is committed. */
     public void change(ConfigurationChange change, CompletableFuture<Applied> future) {
         request(future, id -> raft.change(id, change));

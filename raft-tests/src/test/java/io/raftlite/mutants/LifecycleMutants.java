@@ -47,7 +47,7 @@ final class LifecycleMutants {
                 of(
                         "a wiped sole founder keeps its second cluster",
                         "node/engine/FoundingGuard.java",
-                        "if (hasFoundedAlone(status)) {",
+                        "if (Founders.hasFoundedAlone(status, birth.initial(), incarnation)) {",
                         "if (status == null) {",
                         "one log"),
                 of(

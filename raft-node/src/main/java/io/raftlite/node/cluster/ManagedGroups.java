@@ -6,6 +6,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
+import io.raftlite.driver.Founders;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
@@ -23,7 +24,6 @@ import io.raftlite.node.catalog.LocalGroups.Local;
 import io.raftlite.node.catalog.ReconcilePlanner;
 import io.raftlite.node.catalog.Reconciler;
 import io.raftlite.node.config.GroupConfigs;
-import io.raftlite.node.engine.FoundingGuard;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Addresses;
@@ -432,7 +432,7 @@ public final class ManagedGroups implements LocalGroups {
         List<Founder> founders = new ArrayList<>();
         groups.all().forEach((name, group) -> {
             Status status = group.engine().monitor().published();
-            if (FoundingGuard.isUnfounded(status)
+            if (Founders.isUnfounded(status)
                     && !group.isStopping()
                     && !busy.contains(name)
                     && !name.equals(Catalog.NAME)) {

@@ -1,8 +1,8 @@
 package io.raftlite.node.engine;
 
-import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.driver.Founders;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
@@ -10,7 +10,6 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.replica.Replica;
 import java.io.IOException;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +69,7 @@ public final class FoundingGuard {
     /** Tells a new replica what it may do, before its loop starts. */
     void start(Replica replica) {
         update(replica);
-        if (isWiped && isUnfounded(replica.status())) {
+        if (isWiped && Founders.isUnfounded(replica.status())) {
             warn("a member");
         }
     }
@@ -82,15 +81,9 @@ public final class FoundingGuard {
         }
     }
 
-    /** Returns whether this is a founder that has seen nothing of a log but no-ops, if any. */
-    public static boolean isUnfounded(Status status) {
-        Configuration members = status.configuration();
-        return status.configurationIndex() == 0 && members.recoveries() == 0 && members.isVoter(status.self());
-    }
-
     /** Returns whether the others know this member with another disk, and have not added it again. */
     boolean isRefused(Status status) {
-        return isWiped && isUnfounded(status);
+        return isWiped && Founders.isUnfounded(status);
     }
 
     public boolean isPermitted() {
@@ -107,9 +100,9 @@ public final class FoundingGuard {
     void calledWiped(NodeId member, URI address) {
         loop.call(replica -> {
             Status status = replica.status();
-            if (hasFoundedAlone(status)) {
+            if (Founders.hasFoundedAlone(status, birth.initial(), incarnation)) {
                 halt(member, address);
-            } else if (isUnfounded(status)) {
+            } else if (Founders.isUnfounded(status)) {
                 requireNoBackup(member, address);
                 stopFounding(replica, "member " + member);
             }
@@ -154,17 +147,6 @@ public final class FoundingGuard {
                         + " nodes, and start them on empty directories",
                 config.name(),
                 caller);
-    }
-
-    /** Returns whether this disk has founded a log, or is about to, and still is its only voter. It may also replay such a log. */
-    private boolean hasFoundedAlone(Status status) {
-        List<NodeId> alone = List.of(birth.self());
-        Configuration now = status.configuration();
-        return birth.initial().voters().equals(alone)
-                && now.voters().equals(alone)
-                && now.recoveries() == 0
-                && (status.role() == Status.RoleName.CANDIDATE
-                        || now.member(birth.self()).orElseThrow().incarnation() == incarnation);
     }
 
     private void halt(NodeId member, URI address) {

@@ -1,0 +1,59 @@
+package io.raftlite.driver;
+
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.NodeId;
+import io.raftlite.RecoveredState;
+import io.raftlite.SnapshotMeta;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.Storage;
+import java.io.Closeable;
+import java.io.IOException;
+
+/** All that a member keeps through a restart. {@code DiskStorage} of the artifact {@code raft-storage} keeps it in a directory. */
+public interface MemberStorage extends Closeable {
+
+    /** Opens the storage of a member, or creates it. */
+    @FunctionalInterface
+    interface Opener {
+
+        /**
+         * Returns the open storage.
+         *
+         * @param initial the configuration with which a new log begins
+         * @throws IOException if the data is in use, is of another member or cluster, is damaged, or was {@linkplain #condemn condemned}
+         */
+        MemberStorage open(String cluster, NodeId self, Configuration initial) throws IOException;
+    }
+
+    /** Returns the random number, above 0, that was drawn when the data was created. By it, the others notice a wiped disk. */
+    long incarnation();
+
+    /** Returns the content of the log when it was opened. */
+    RecoveredState recovered();
+
+    Storage log();
+
+    /** Tells the new replica which indexes lost entries may have had, so that it gives them to no other command. */
+    default void skipLostEntries(Replica replica) {}
+
+    /** Returns whether {@link #markWiped} was ever called for this data. */
+    boolean isWiped();
+
+    /** Records durably that the cluster had a log before this data was created. */
+    void markWiped(String reason) throws IOException;
+
+    /** Makes every later start with this data fail with the reason. */
+    void condemn(String reason);
+
+    /** Opens the snapshot that ends with {@code last}, for a peer. Called on any thread. */
+    SnapshotStream send(EntryId last) throws IOException;
+
+    /**
+     * Stores the bytes that a peer's {@link #send} has returned, durably. Blocks.
+     *
+     * @throws IOException if they are damaged or incomplete; nothing of them is kept
+     */
+    void receive(SnapshotMeta snapshot, Snapshot bytes) throws IOException;
+}

@@ -1,0 +1,505 @@
+package io.raftlite.driver;
+
+import io.raftlite.Clock;
+import io.raftlite.Configuration;
+import io.raftlite.EntryId;
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import io.raftlite.RaftConfig;
+import io.raftlite.RaftException;
+import io.raftlite.Ready;
+import io.raftlite.Status;
+import io.raftlite.Transport;
+import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.StateMachine;
+import io.raftlite.typed.TypedMachine;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One member of a cluster, on a program's own scheduler, network and disk. It starts no thread, and does no I/O itself. With a
+ * simulated scheduler and clock, it is deterministic. Thread-safe; no method waits for the cluster.
+ *
+ * <pre>{@code
+ * ReplicaDriver member = ReplicaDriver.builder("A", List.of("A", "B", "C"), new Counter())
+ *         .storage(DiskStorage.in(Path.of("data")))
+ *         .transport(transport, (peer, snapshot) -> openStream(peer, snapshot))
+ *         .clock(System::nanoTime)
+ *         .start(pool::schedule);
+ * member.receive(MessageCodec.decode(bytes));
+ * }</pre>
+ *
+ * <p>Only the leader takes commands; any other member fails them with {@link RaftException.NotLeader}, which names the leader. Every
+ * member serves reads. A request ends with a result or a {@link RaftException} within {@link RaftConfig#requestTimeout}.
+ */
+public final class ReplicaDriver {
+
+    /** The receiving end of a snapshot's way from one member to another. */
+    @FunctionalInterface
+    public interface SnapshotOpener {
+
+        /**
+         * Returns the bytes of the peer's {@link ReplicaDriver#openSnapshot}; the caller closes the stream. Both may block, but must
+         * fail if the peer stays silent.
+         */
+        InputStream open(NodeId peer, EntryId snapshot) throws IOException;
+    }
+
+    private static final Logger logger = LoggerFactory.getLogger(ReplicaDriver.class);
+
+    private final RaftConfig config;
+    private final Configuration initial;
+    private final MemberStorage storage;
+    private final FoundingFilter founding;
+    private final Loop loop;
+    private final Executor completer;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    /** Complete while a leader is known. Written by the loop. */
+    private volatile CompletableFuture<NodeId> leader = new CompletableFuture<>();
+
+    private volatile @Nullable Status status;
+    private volatile boolean isWiped;
+    private volatile boolean hasFailedSend;
+
+    private ReplicaDriver(Builder builder, Scheduler scheduler) throws IOException {
+        Clock given = Builder.require(builder.clock, "clock(System::nanoTime)");
+        // The origin of a clock is arbitrary, so it may be next to an overflow.
+        long originNanos = given.nanoTime();
+        Clock clock = () -> given.nanoTime() - originNanos;
+        LongSupplier wallMillis = Objects.requireNonNullElse(builder.wallMillis, () -> clock.nanoTime() / 1_000_000);
+        this.loop = new Loop(scheduler, clock, wallMillis);
+        this.completer = loop.serial();
+        this.initial = builder.initial();
+        RaftConfig.Builder settings = builder.settings();
+        this.storage = builder.openStorage(settings.build(), loop.serial());
+        // The seed must differ at each start, or a late response to the last process could match a request of this one.
+        this.config = settings.incarnation(storage.incarnation())
+                .seed(storage.incarnation() ^ originNanos)
+                .joined(builder.joins)
+                .build();
+        this.isWiped = storage.isWiped();
+        this.founding = new FoundingFilter(config, initial, clock);
+    }
+
+    /**
+     * Returns the builder of a member.
+     *
+     * @param founders the ids of the first members of the cluster: the same at every member and every start, whoever has joined or left
+     * @param machine a new one; it gets the state from the storage and the leader
+     */
+    public static Builder builder(String id, List<String> founders, StateMachine machine) {
+        return new Builder(NodeId.of(id), founders.stream().map(NodeId::of).toList(), machine);
+    }
+
+    private void start(StateMachine machine, MemberTransport.Opener network) throws IOException {
+        loop.resources.add(storage);
+        MemberTransport transport = network.open(this);
+        loop.resources.add(0, transport);
+        loop.follower = transport::follow;
+        SnapshotDownloads downloads = new SnapshotDownloads(config.name(), transport, storage, loop, loop.serial());
+        loop.resources.add(0, downloads::cancel);
+        Replica replica = new Replica(
+                config,
+                storage.recovered(),
+                message -> send(transport, message),
+                loop.clock,
+                storage.log(),
+                downloads,
+                machine,
+                new Replica.Workers(loop, loop.serial(), completer));
+        storage.skipLostEntries(replica);
+        if (isWiped) {
+            replica.markWiped();
+        }
+        loop.publish(replica.status());
+        loop.start(replica);
+    }
+
+    /** A transport must not throw. If it does all the same, that is only the loss of a message. */
+    private void send(Transport transport, Message message) {
+        try {
+            transport.send(message);
+        } catch (RuntimeException failure) {
+            if (!hasFailedSend) {
+                hasFailedSend = true;
+                logger.warn(
+                        "{} [PEER] its transport throws, so messages are lost; this is logged once",
+                        config.name(),
+                        failure);
+            }
+        }
+    }
+
+    /** Takes a message of a peer. It is dropped if too many wait, or if it is not for this member and its cluster. */
+    public void receive(Message message) {
+        if (!message.envelope().cluster().equals(config.cluster())
+                || !message.envelope().to().equals(config.self())) {
+            // The replica says why it drops the message.
+            loop.receive(message);
+            return;
+        }
+        long recorded = message.envelope()
+                .handshake()
+                .map(sender -> sender.peerIncarnation())
+                .orElse(0L);
+        if (recorded != 0 && recorded != config.incarnation()) {
+            calledWiped(message.envelope().from());
+        }
+        Status now = status;
+        if ((now != null && now.lastIndex() > 0) || founding.passes(message)) {
+            loop.receive(message);
+        }
+    }
+
+    /** Reports that a connection with {@code peer} was closed or refused. Optional: it makes failover faster than the election timeout. */
+    public void disconnected(NodeId peer) {
+        report(replica -> replica.disconnected(peer));
+    }
+
+    /** Passes any other event of a transport to the replica, such as {@link Replica#timedOut}. */
+    public void report(Consumer<Replica> event) {
+        loop.call(event);
+    }
+
+    /** Reports that a peer knows this member with another disk. Only a transport that refuses messages by their handshake calls this. */
+    public void calledWiped(NodeId peer) {
+        if (!isWiped) {
+            loop.request(replica -> stopFounding(replica, peer), refusal -> {});
+        }
+    }
+
+    private void stopFounding(Replica replica, NodeId peer) {
+        String reason = "member " + peer + " knows this member with another disk";
+        String advice = "; remove it at the leader, start it with join() and an empty storage, and add it again";
+        if (Founders.hasFoundedAlone(replica.status(), initial, config.incarnation())) {
+            storage.condemn(reason + ", so it has founded a second cluster" + advice);
+            throw new IllegalStateException(reason + ", so it has founded a second cluster" + advice);
+        }
+        if (isWiped || !Founders.isUnfounded(replica.status())) {
+            return;
+        }
+        isWiped = true;
+        replica.markWiped();
+        logger.warn("{} [MEMBER] founds no cluster, because {}{}", config.name(), reason, advice);
+        try {
+            storage.markWiped(reason + ", so it founds no cluster");
+        } catch (IOException failure) {
+            logger.warn("{} [DISK] may found a cluster again after a restart", config.name(), failure);
+        }
+    }
+
+    /**
+     * Opens a snapshot that a peer asks for; the caller closes it. Reading it may block.
+     *
+     * @throws IOException if a later snapshot has replaced it; the peer then asks for that one
+     */
+    public SnapshotStream openSnapshot(EntryId snapshot) throws IOException {
+        return storage.send(snapshot);
+    }
+
+    /** Completes with the leader as soon as this member knows one, however long that takes. Fails if the member stops first. */
+    public CompletableFuture<NodeId> awaitLeader() {
+        return leader.copy();
+    }
+
+    /**
+     * Submits a command, whose bytes must not change until it is complete. If it fails with {@link RaftException.OutcomeUnknown},
+     * a retry may apply it twice; {@link #call} takes commands with an idempotency key.
+     */
+    public CompletableFuture<Applied> submit(ByteBuffer command) {
+        return call((replica, result) -> replica.submit(command, result));
+    }
+
+    /** Submits a typed command; {@code codecs} is any machine of this member's type. */
+    public <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> codecs, C command) {
+        return submit(codecs.commands().encode(command))
+                .thenApply(applied -> codecs.results().decode(applied.result()));
+    }
+
+    /** Queries the state machine, linearizably. */
+    public CompletableFuture<Applied> read(ByteBuffer query) {
+        return call((replica, result) -> replica.read(query, Consistency.LINEARIZABLE, 0, result));
+    }
+
+    /** Reads the state machine's fields, linearizably. {@code query} runs between two commands, and must change nothing. */
+    public <T> CompletableFuture<T> read(Supplier<T> query) {
+        CompletableFuture<T> value = new CompletableFuture<>();
+        return call((replica, result) -> replica.inspect(() -> value.complete(query.get()), result))
+                .thenCompose(applied -> value);
+    }
+
+    /**
+     * Makes any other request of the {@link Replica}: {@code call((replica, result) -> replica.change(change, result))}.
+     *
+     * @param request runs in a step, must not block, and must not keep the replica
+     */
+    public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> request) {
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        loop.request(
+                replica -> {
+                    try {
+                        request.accept(replica, result);
+                    } catch (RuntimeException broken) {
+                        completer.execute(() -> result.completeExceptionally(broken));
+                        throw broken;
+                    }
+                },
+                refusal -> completer.execute(() -> result.completeExceptionally(refusal)));
+        return result;
+    }
+
+    /** Returns the status after the last step. */
+    public Status status() {
+        return Objects.requireNonNull(status, "the member has not started yet");
+    }
+
+    public RaftConfig config() {
+        return config;
+    }
+
+    /** Begins to stop the member, which fails its open requests, and returns {@link #stopped}. */
+    public CompletableFuture<Void> stop() {
+        loop.beginStop();
+        return stopped();
+    }
+
+    /**
+     * Completes when the member has stopped, and has closed its storage. If it has halted, as after an exception of the state machine
+     * or a failed fsync, this fails with the cause.
+     */
+    public CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
+    private final class Loop extends ScheduledLoop {
+
+        private final Clock clock;
+
+        /** In the order in which they are closed. */
+        private final List<Closeable> resources = new ArrayList<>();
+
+        private Consumer<Status> follower = published -> {};
+        private NodeId knownLeader = NodeId.NONE;
+        private @Nullable Throwable failure;
+
+        Loop(Scheduler scheduler, Clock clock, LongSupplier wallMillis) {
+            super(scheduler, clock, wallMillis);
+            this.clock = clock;
+        }
+
+        @Override
+        protected void publish(Status now) {
+            follower.accept(now);
+            status = now;
+            if (now.leader().equals(knownLeader)) {
+                return;
+            }
+            if (!knownLeader.isNone()) {
+                leader = new CompletableFuture<>();
+            }
+            knownLeader = now.leader();
+            CompletableFuture<NodeId> awaited = leader;
+            if (!knownLeader.isNone()) {
+                completer.execute(() -> awaited.complete(now.leader()));
+            }
+        }
+
+        @Override
+        protected void halted(Throwable cause) {
+            failure = cause;
+            logger.error("{} [STATE] the member halts: {}", config.name(), cause.toString(), cause);
+        }
+
+        /** Not on the completer, where a callback may wait for {@link #stopped}. */
+        @Override
+        protected void ended() {
+            serial().execute(() -> {
+                close();
+                leader.completeExceptionally(refusal(failure));
+                var unused = failure == null ? stopped.complete(null) : stopped.completeExceptionally(failure);
+            });
+        }
+
+        void close() {
+            for (Closeable resource : resources) {
+                try {
+                    resource.close();
+                } catch (IOException | RuntimeException unclosed) {
+                    logger.warn("{} [STATE] could not close its storage or its transport", config.name(), unclosed);
+                }
+            }
+        }
+    }
+
+    /** The parts of a member. Storage, transport and clock have no default. */
+    public static final class Builder {
+
+        private final NodeId self;
+        private final List<NodeId> founders;
+        private final StateMachine machine;
+        private String cluster = "raft";
+        private boolean joins;
+        private UnaryOperator<RaftConfig.Builder> config = UnaryOperator.identity();
+        private MemberStorage.@Nullable Opener storage;
+        private @Nullable LongSupplier random;
+        private MemberTransport.@Nullable Opener transport;
+        private @Nullable Clock clock;
+        private @Nullable LongSupplier wallMillis;
+
+        private Builder(NodeId self, List<NodeId> founders, StateMachine machine) {
+            this.self = self;
+            this.founders = Configuration.ofVoters(founders).voters();
+            this.machine = machine;
+        }
+
+        /** Sets where the member keeps its data. It closes the storage when it stops. */
+        public Builder storage(MemberStorage.Opener opener) {
+            storage = opener;
+            random = null;
+            return this;
+        }
+
+        /**
+         * Keeps everything in memory. After a restart, the others refuse the member like one with a wiped disk.
+         *
+         * @param numbers must give another number at each start, as {@code new SecureRandom()::nextLong} does
+         */
+        public Builder inMemory(LongSupplier numbers) {
+            random = numbers;
+            return this;
+        }
+
+        /** Sets how messages leave, and how snapshots come. Pass the messages that arrive to {@link ReplicaDriver#receive}. */
+        public Builder transport(Transport messages, SnapshotOpener snapshots) {
+            return transport(member -> new MemberTransport() {
+                @Override
+                public void send(Message message) {
+                    messages.send(message);
+                }
+
+                @Override
+                public void download(Ready.Fetch fetch, OutputStream to) throws IOException {
+                    try (InputStream bytes =
+                            snapshots.open(fetch.from(), fetch.snapshot().last())) {
+                        bytes.transferTo(to);
+                    }
+                }
+            });
+        }
+
+        /** Sets a transport that the member starts and closes. */
+        public Builder transport(MemberTransport.Opener opener) {
+            transport = opener;
+            return this;
+        }
+
+        /** Sets the monotonic clock: {@code System::nanoTime}, or that of a simulation. */
+        public Builder clock(Clock nanos) {
+            clock = nanos;
+            return this;
+        }
+
+        /**
+         * Sets a second clock, {@code System::currentTimeMillis}, which lease reads need. A leader ends its lease when the two drift
+         * apart, as after its machine was suspended.
+         */
+        public Builder wallClock(LongSupplier millis) {
+            wallMillis = millis;
+            return this;
+        }
+
+        /** Names the cluster. Members refuse the messages and the data of a cluster with another name, or other founders. */
+        public Builder cluster(String name) {
+            cluster = name;
+            return this;
+        }
+
+        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. Call it at each of its starts. */
+        public Builder join() {
+            joins = true;
+            return this;
+        }
+
+        /** Changes timeouts and limits. The driver sets the incarnation, the seed and {@code joined} itself. */
+        public Builder config(UnaryOperator<RaftConfig.Builder> change) {
+            config = change;
+            return this;
+        }
+
+        /**
+         * Opens the storage and the transport, and starts the member.
+         *
+         * @throws IllegalArgumentException if a part is missing or wrong
+         * @throws UncheckedIOException if the storage or the transport cannot be opened
+         */
+        public ReplicaDriver start(Scheduler scheduler) {
+            MemberTransport.Opener network = require(transport, "transport(…)");
+            try {
+                ReplicaDriver member = new ReplicaDriver(this, scheduler);
+                try {
+                    member.start(machine, network);
+                } catch (IOException | RuntimeException | Error failure) {
+                    member.loop.close();
+                    throw failure;
+                }
+                return member;
+            } catch (IOException failure) {
+                throw new UncheckedIOException("member " + self + " cannot start: " + failure.getMessage(), failure);
+            }
+        }
+
+        private Configuration initial() {
+            if (!joins && !founders.contains(self)) {
+                throw new IllegalArgumentException(
+                        self + " is not among the founders " + founders + "; call join() for a new member");
+            }
+            return joins ? Configuration.EMPTY : Configuration.ofVoters(founders);
+        }
+
+        private RaftConfig.Builder settings() {
+            CRC32C ofFounders = new CRC32C();
+            ofFounders.update(founders.toString().getBytes(StandardCharsets.UTF_8));
+            RaftConfig.Builder settings =
+                    config.apply(RaftConfig.builder(self, cluster + "-" + Long.toHexString(ofFounders.getValue())));
+            if (settings.build().leaseReads()) {
+                var unused = require(wallMillis, "wallClock(System::currentTimeMillis), which lease reads need,");
+            }
+            return settings;
+        }
+
+        private MemberStorage openStorage(RaftConfig settings, Executor saver) throws IOException {
+            return random != null
+                    ? new MemoryMember(random.getAsLong(), initial(), saver)
+                    : require(storage, "storage(…) or inMemory(…)").open(settings.cluster(), self, initial());
+        }
+
+        private static <T> T require(@Nullable T part, String call) {
+            if (part == null) {
+                throw new IllegalArgumentException("call " + call + " before start");
+            }
+            return part;
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.raftlite.driver;
+
+import io.raftlite.Clock;
+import io.raftlite.RaftException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A loop whose steps are tasks of a {@link Scheduler}. Thread-safe. */
+abstract class ScheduledLoop extends ReplicaLoop {
+
+    /** A scheduler cannot cancel a timer, so none is set for long. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final LongSupplier wallMillis;
+    private final Executor steps = new SerialTasks(this::soon, this::halt);
+    private final Object state = new Object();
+    private boolean isWoken;
+    private boolean isRefused;
+
+    /** When the earliest timer fires. */
+    private long timerNanos = NEVER;
+
+    ScheduledLoop(Scheduler scheduler, Clock clock, LongSupplier wallMillis) {
+        super(clock);
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.wallMillis = wallMillis;
+    }
+
+    /** Returns a new executor that keeps the order of its tasks, and halts the member if one throws. */
+    Executor serial() {
+        return new SerialTasks(this::soon, this::halt);
+    }
+
+    void halt(Throwable failure) {
+        execute(() -> {
+            throw failure instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(failure);
+        });
+    }
+
+    /** Without the scheduler, the caller runs what is left to do: the open futures must fail. */
+    private void soon(Runnable task) {
+        if (!trySchedule(task, 0)) {
+            task.run();
+        }
+    }
+
+    private boolean trySchedule(Runnable task, long delayNanos) {
+        try {
+            scheduler.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RuntimeException | OutOfMemoryError refusal) {
+            if (isFirstRefusal()) {
+                halt(new IllegalStateException(
+                        "its scheduler takes no more tasks; stop the member before its threads", refusal));
+            }
+            return false;
+        }
+    }
+
+    private boolean isFirstRefusal() {
+        synchronized (state) {
+            boolean isFirst = !isRefused;
+            isRefused = true;
+            return isFirst;
+        }
+    }
+
+    @Override
+    protected void wake() {
+        synchronized (state) {
+            if (isWoken) {
+                return;
+            }
+            isWoken = true;
+        }
+        steps.execute(this::stepAndSetTimer);
+    }
+
+    private void stepAndSetTimer() {
+        synchronized (state) {
+            isWoken = false;
+        }
+        long deadlineNanos = step();
+        long now = clock.nanoTime();
+        long dueNanos = Math.min(deadlineNanos, now + MAX_DELAY_NANOS);
+        synchronized (state) {
+            // Most steps postpone the deadline. The earlier timer stays then, and its step sets the next one.
+            if (deadlineNanos == NEVER || dueNanos >= timerNanos) {
+                return;
+            }
+            timerNanos = dueNanos;
+        }
+        var unused = trySchedule(() -> timerFired(dueNanos), Math.max(0, dueNanos - now));
+    }
+
+    private void timerFired(long dueNanos) {
+        synchronized (state) {
+            if (dueNanos != timerNanos) {
+                return;
+            }
+            timerNanos = NEVER;
+        }
+        wake();
+    }
+
+    @Override
+    protected long wallMillis() {
+        return wallMillis.getAsLong();
+    }
+
+    @Override
+    protected RaftException refusal(@Nullable Throwable failure) {
+        return new RaftException.NodeStopped(
+                "this member has stopped: " + (failure == null ? "it was closed" : failure));
+    }
+}

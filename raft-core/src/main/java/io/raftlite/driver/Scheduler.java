@@ -1,0 +1,16 @@
+package io.raftlite.driver;
+
+import java.util.concurrent.TimeUnit;
+
+/** Runs the work of a member: {@code pool::schedule} of a {@code ScheduledExecutorService}, or the event queue of a simulation. */
+@FunctionalInterface
+public interface Scheduler {
+
+    /**
+     * Runs a task after a delay, never during this call. Called on any thread. An exception halts the member.
+     *
+     * <p>A member runs up to five tasks at a time: the protocol, the state machine, the callbacks of futures, a download, and a
+     * snapshot in memory. With fewer threads, the slow ones among them may delay heartbeats.
+     */
+    void schedule(Runnable task, long delay, TimeUnit unit);
+}
