@@ -28,6 +28,7 @@
         <module>raft-core/bom</module>
         <module>raft-core</module>
         <module>raft-transport-http</module>
+        <module>raft-node/storage</module>
         <module>raft-node</module>
         <module>raft-client/common</module>
         <module>raft-client</module>
@@ -117,6 +118,11 @@
             <dependency>
                 <groupId>io.raftlite</groupId>
                 <artifactId>raft-transport-http</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.raftlite</groupId>
+                <artifactId>raft-storage</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

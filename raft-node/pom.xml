@@ -34,6 +34,10 @@
             <artifactId>raft-common</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.raftlite</groupId>
+            <artifactId>raft-storage</artifactId>
+        </dependency>
+        <dependency>
             <!-- Judges the health of the cluster for the page. The archive for machines that run nodes has its program, too. -->
             <groupId>io.raftlite</groupId>
             <artifactId>raft-client</artifactId>
@@ -216,15 +220,6 @@
                                 <include>io/raftlite/node/kv/Query.java</include>
                                 <include>io/raftlite/node/kv/Reply.java</include>
                                 <include>io/raftlite/node/kv/Utf8.java</include>
-                                <include>io/raftlite/node/storage/Birth.java</include>
-                                <include>io/raftlite/node/storage/ClusterId.java</include>
-                                <include>io/raftlite/node/storage/DataDirectory.java</include>
-                                <include>io/raftlite/node/storage/DiskBench.java</include>
-                                <include>io/raftlite/node/storage/OfflineData.java</include>
-                                <include>io/raftlite/node/storage/RecoveryPlan.java</include>
-                                <include>io/raftlite/node/storage/SnapshotFiles.java</include>
-                                <include>io/raftlite/node/storage/StorageException.java</include>
-                                <include>io/raftlite/node/storage/WriteAheadLog.java</include>
                                 <include>io/raftlite/node/store/KeyValueNode.java</include>
                             </sourceFileIncludes>
                         </configuration>

@@ -34,6 +34,11 @@
             </dependency>
             <dependency>
                 <groupId>io.raftlite</groupId>
+                <artifactId>raft-storage</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.raftlite</groupId>
                 <artifactId>raft-node</artifactId>
                 <version>${project.version}</version>
             </dependency>

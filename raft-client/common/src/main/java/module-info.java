@@ -7,10 +7,8 @@ module io.raftlite.common {
     requires org.slf4j;
     requires static org.jspecify;
 
-    exports io.raftlite.common to
-            io.raftlite.client,
-            io.raftlite.http,
-            io.raftlite.node;
+    // Not only to named modules, because raft-storage may be on the class path.
+    exports io.raftlite.common;
     exports io.raftlite.placement to
             io.raftlite.client,
             io.raftlite.node;

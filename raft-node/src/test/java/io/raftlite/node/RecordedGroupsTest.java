@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 class RecordedGroupsTest {
-    private static final Path RECORDED = Path.of("src", "test", "resources", "directories", "release-1.2.zip");
+    private static final Path RECORDED =
+            Path.of("storage", "src", "test", "resources", "directories", "release-1.2.zip");
 
     @TempDir
     Path data;

@@ -81,7 +81,7 @@ final class FieldBugsTest {
     /** Returns the test sources of all modules by the names of their classes. */
     private static Map<String, String> sources() throws IOException {
         Map<String, String> sources = new TreeMap<>();
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+        try (Stream<Path> modules = Files.walk(Path.of(".."), 2)) {
             for (Path module : modules.map(path -> path.resolve("src/test/java"))
                     .filter(Files::isDirectory)
                     .toList()) {

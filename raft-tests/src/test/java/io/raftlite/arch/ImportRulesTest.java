@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 final class ImportRulesTest {
     private static final String CORE = "io.raftlite";
     private static final String REPLICA = "io.raftlite.replica";
+    private static final String DRIVER = "io.raftlite.driver";
+    private static final String WIRE = "io.raftlite.wire";
     private static final String TYPED = "io.raftlite.typed";
     private static final String SIM = "io.raftlite.sim";
     private static final String SCENARIO = "io.raftlite.sim.scenario";
@@ -85,6 +87,21 @@ final class ImportRulesTest {
             .resideInAPackage(REPLICA)
             .should()
             .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.security.MessageDigest", CORE, REPLICA)));
+
+    @ArchTest
+    static final ArchRule the_driver_and_the_codec_of_messages_need_no_more_than_a_replica = classes()
+            .that()
+            .resideInAnyPackage(DRIVER, WIRE)
+            .should()
+            .onlyDependOnClassesThat(areAmong(with(
+                    OF_A_REPLICA,
+                    "java.util.concurrent.TimeUnit",
+                    "java.util.stream.IntStream",
+                    CORE,
+                    REPLICA,
+                    TYPED,
+                    DRIVER,
+                    WIRE)));
 
     /** Typed machines may use reflection, which they need for the records of a program. */
     @ArchTest
@@ -163,12 +180,13 @@ final class ImportRulesTest {
                     "com.google.gson.stream",
                     COMMON,
                     CORE,
+                    WIRE,
                     CODEC)));
 
     @ArchTest
     static final ArchRule the_deterministic_packages_have_no_clock_no_thread_and_no_randomness = noClasses()
             .that()
-            .resideInAnyPackage(CORE, REPLICA, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
+            .resideInAnyPackage(CORE, REPLICA, DRIVER, WIRE, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
             .and()
             // This class exposes state machines that read the clock; no simulated run depends on it.
             .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")

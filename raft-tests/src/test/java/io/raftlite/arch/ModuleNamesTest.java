@@ -24,6 +24,7 @@ class ModuleNamesTest {
             "raft-client/common", "io.raftlite.common",
             "raft-core", "io.raftlite.core",
             "raft-node", "io.raftlite.node",
+            "raft-node/storage", "io.raftlite.node.storage",
             "raft-tests", "io.raftlite.sim",
             "raft-transport-http", "io.raftlite.http");
 
@@ -51,7 +52,7 @@ class ModuleNamesTest {
         assertThat(version(bom)).isEqualTo(version(Files.readString(ROOT.resolve("pom.xml"))));
         assertThat(bom)
                 .contains(NAMES.keySet().stream()
-                        .map(module -> "<artifactId>" + module.replace("client/", "") + "</artifactId>")
+                        .map(module -> "<artifactId>" + module.replaceFirst("[a-z]+/", "") + "</artifactId>")
                         .toList());
     }
 

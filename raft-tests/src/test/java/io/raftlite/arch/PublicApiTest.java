@@ -6,6 +6,7 @@ import io.raftlite.Raft;
 import io.raftlite.client.RaftClient;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.sim.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,8 +31,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PublicApiTest {
     private static final Set<String> PACKAGES = Set.of(
             "io.raftlite",
+            "io.raftlite.driver",
             "io.raftlite.replica",
             "io.raftlite.typed",
+            "io.raftlite.wire",
             "io.raftlite.http",
             "io.raftlite.node",
             "io.raftlite.client",
@@ -46,6 +49,7 @@ class PublicApiTest {
         return Stream.of(
                 Arguments.of("raft-core", Raft.class),
                 Arguments.of("raft-transport-http", HttpTransport.class),
+                Arguments.of("raft-node/storage", DataDirectory.class),
                 Arguments.of("raft-node", RaftNode.class),
                 Arguments.of("raft-client", RaftClient.class),
                 Arguments.of("raft-tests", Simulation.class));
@@ -96,7 +100,7 @@ class PublicApiTest {
 
     /** The other modules export only their API, or have no other public types. */
     @ParameterizedTest
-    @ValueSource(strings = {"raft-transport-http", "raft-node"})
+    @ValueSource(strings = {"raft-transport-http", "raft-node/storage", "raft-node"})
     void the_javadoc_shows_the_promised_types_and_no_others(String module) throws Exception {
         Path directory = Path.of("..", module);
         Set<String> promised = types(Set.copyOf(Files.readAllLines(directory.resolve("api.txt"))), "").stream()

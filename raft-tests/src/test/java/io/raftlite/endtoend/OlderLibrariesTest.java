@@ -60,8 +60,8 @@ class OlderLibrariesTest {
         List<String> unresolved = new ArrayList<>();
 
         try (Linker linker = new Linker(classPath)) {
-            for (Path ours :
-                    JavaPrograms.jars("raft-core", "raft-common", "raft-transport-http", "raft-node", "raft-client")) {
+            for (Path ours : JavaPrograms.jars(
+                    "raft-core", "raft-common", "raft-storage", "raft-transport-http", "raft-node", "raft-client")) {
                 unresolved.addAll(linker.unresolved(ours));
             }
         }
@@ -82,7 +82,12 @@ class OlderLibrariesTest {
     void every_event_that_we_listen_for_exists_in_the_oldest_okhttp() throws IOException {
         try (Linker linker = new Linker(classPath(MINIMUM))) {
             JavaClasses ours = new ClassFileImporter()
-                    .importPaths(Stream.of("raft-client", "raft-client/common", "raft-node", "raft-transport-http")
+                    .importPaths(Stream.of(
+                                    "raft-client",
+                                    "raft-client/common",
+                                    "raft-node/storage",
+                                    "raft-node",
+                                    "raft-transport-http")
                             .map(module -> Path.of("..", module, "target", "classes"))
                             .toList());
             assertThat(ours.stream()

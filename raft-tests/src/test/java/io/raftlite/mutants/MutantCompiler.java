@@ -36,9 +36,11 @@ final class MutantCompiler {
             .collect(Collectors.joining(File.pathSeparator));
 
     private static Path source(String file) {
-        String module =
-                file.startsWith("node/") ? "raft-node" : file.startsWith("http/") ? "raft-transport-http" : "raft-core";
-        return Path.of("..", module, "src", "main", "java").resolve(PACKAGE + file);
+        return Stream.of("raft-core", "raft-transport-http", "raft-node/storage", "raft-node")
+                .map(module -> Path.of("..", module, "src", "main", "java").resolve(PACKAGE + file))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no module has " + file));
     }
 
     private static String location(Class<?> known) {

@@ -1,5 +1,6 @@
 package io.raftlite.node;
 
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.http.Links;
 import io.raftlite.node.engine.GroupScheduler;
 import io.raftlite.node.host.NodeHost;
@@ -7,7 +8,6 @@ import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.StorageException;
-import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.node.threads.SharedThreads;
 import io.raftlite.sim.SimLoop;
 

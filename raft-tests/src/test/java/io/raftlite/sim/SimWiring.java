@@ -51,7 +51,7 @@ public final class SimWiring {
         throw new ConnectException("the simulation has no HTTP");
     }
 
-    public static GroupsDirectory open(Path data, String name) throws StorageException {
+    public static GroupsDirectory open(Path data, String name, long heapBytes) throws StorageException {
         return MemoryVolume.openGroups(name, host().sizes());
     }
 

@@ -11,7 +11,10 @@ public abstract class BlockInput extends InputStream {
     private ByteBuffer block = ByteBuffer.allocate(0);
     private boolean hasEnded;
 
+    protected BlockInput() {}
+
     /** Returns the next block; null at the end, after which it is not called again. */
+    @SuppressWarnings("exports") // The annotation is needed only to compile this module.
     protected abstract @Nullable ByteBuffer next() throws IOException;
 
     @Override

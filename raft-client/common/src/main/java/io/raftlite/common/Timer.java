@@ -75,6 +75,7 @@ public final class Timer {
     }
 
     /** Returns a copy of a future that completes with {@code late} after {@code limit}. Attach no slow callbacks to it. */
+    @SuppressWarnings("exports") // The annotation is needed only to compile this module.
     public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> open, @Nullable T late) {
         CompletableFuture<T> copy = open.copy();
         return unlessDone(copy, limit, () -> copy.complete(late));

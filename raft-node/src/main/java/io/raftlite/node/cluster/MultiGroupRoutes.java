@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.http.Links;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -37,7 +38,6 @@ import io.raftlite.node.http.ResponseWriter;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.storage.DiskBudget;
-import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.OverviewResponse;

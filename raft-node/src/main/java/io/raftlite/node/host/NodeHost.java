@@ -2,6 +2,7 @@ package io.raftlite.node.host;
 
 import io.raftlite.common.Libraries;
 import io.raftlite.common.Platform;
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Links;
@@ -32,7 +33,6 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.StorageException;
-import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.node.threads.SharedThreads;
 import io.raftlite.replica.LogLimit;
 import io.undertow.server.HttpHandler;
@@ -194,7 +194,8 @@ public final class NodeHost implements EngineHost, AutoCloseable {
 
     private static GroupsDirectory openGroups(NodeConfig config) throws NodeException {
         try {
-            return GroupsDirectory.open(config.data(), config.name());
+            return GroupsDirectory.open(
+                    config.data(), config.name(), MemoryPlan.ofProcess().bytes(MemoryPlan.Part.SHARED_LOG));
         } catch (StorageException refused) {
             throw StartFailures.of(refused);
         }

@@ -2,11 +2,11 @@ package io.raftlite.node.state;
 
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.node.storage.FileTree;
-import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Snapshot;

@@ -1,10 +1,10 @@
 package io.raftlite.node.store;
 
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
-import io.raftlite.node.threads.SerialExecutor;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.time.Duration;

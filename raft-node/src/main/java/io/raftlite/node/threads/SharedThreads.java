@@ -1,12 +1,11 @@
 package io.raftlite.node.threads;
 
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -25,12 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Java's common pool is unsuitable: a few tasks that block would stop every other user of it.
  */
-public final class SharedThreads implements Executor {
+public final class SharedThreads implements SerialExecutor.Pool {
     /** How many tasks may run, or block, at a time. Further ones wait. */
     public static final int MAX_THREADS = 1_024;
-
-    /** A task that takes longer is slow. */
-    static final Duration TIME_SLICE = Duration.ofMillis(2);
 
     private static final Logger logger = LoggerFactory.getLogger(SharedThreads.class);
     private static final long IDLE_SECONDS = 3;
@@ -104,8 +100,8 @@ public final class SharedThreads implements Executor {
         threads.setKeepAliveTime(0, TimeUnit.SECONDS);
     }
 
-    /** Runs a task that is likely to be slow on a thread of its own, so that no other waits for it. */
-    void executeDedicated(Runnable task) {
+    @Override
+    public void executeDedicated(Runnable task) {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException | OutOfMemoryError noThread) {
@@ -138,7 +134,7 @@ public final class SharedThreads implements Executor {
 
     private void scheduleCheck() {
         if (!isCheckScheduled && !tasks.isEmpty()) {
-            var unused = Timer.OF_NODES.schedule(TIME_SLICE, this::replaceSlowWorkers);
+            var unused = Timer.OF_NODES.schedule(SerialExecutor.TIME_SLICE, this::replaceSlowWorkers);
             isCheckScheduled = true;
         }
     }
@@ -162,7 +158,7 @@ public final class SharedThreads implements Executor {
         private long sinceNanos;
 
         private boolean isSlow(long now) {
-            return hasBegun && now - sinceNanos > TIME_SLICE.toNanos();
+            return hasBegun && now - sinceNanos > SerialExecutor.TIME_SLICE.toNanos();
         }
 
         @Override

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   {@link SharedThreads}   a thread pool that all groups share
- *   {@link SerialExecutor}  runs the tasks of one group on that pool, one at a time
+ *   SerialExecutor  runs the tasks of one group on that pool, one at a time
  *   {@link SerialTask}      runs one task on that pool whenever it is woken
  *   {@link Lazy}            creates a part when a thread first needs it
  * </pre>

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The output and the errors of {@code raft-node data} and {@code raft-node recover} on a recorded directory. */
 class DataCommandTest {
-    private static final Path RECORDED = Path.of("src", "test", "resources", "directories", "format-1");
+    private static final Path RECORDED = Path.of("storage", "src", "test", "resources", "directories", "format-1");
     private static final String A = "http://localhost:5000";
     private static final String B = "http://localhost:5001";
     private static final String C = "http://localhost:5002";

@@ -3,6 +3,7 @@ package io.raftlite.node.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.common.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -70,6 +70,7 @@ public final class MemoryVolume {
                         sizes.segmentBytes / 2,
                         sizes.segmentBytes,
                         sizes.checkpointBytes,
+                        Long.MAX_VALUE,
                         sizes.pause));
     }
 

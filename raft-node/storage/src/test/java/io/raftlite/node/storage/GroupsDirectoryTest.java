@@ -90,8 +90,8 @@ class GroupsDirectoryTest {
         Path running = root.resolve("running");
         Path data = root.resolve("data");
         // The shared log is checkpointed at the start, and then not for a day.
-        try (GroupsDirectory node =
-                GroupsDirectory.open(running, "A", GroupsDirectory.Sizes.defaults(Duration.ofDays(1)))) {
+        try (GroupsDirectory node = GroupsDirectory.open(
+                running, "A", GroupsDirectory.Sizes.defaults(Long.MAX_VALUE, Duration.ofDays(1)))) {
             // This waits for that first checkpoint.
             orders(node).close();
             try (DataDirectory group = orders(node)) {
@@ -111,7 +111,7 @@ class GroupsDirectoryTest {
 
     @Test
     void a_group_gets_from_the_shared_log_what_its_own_file_has_lost() throws IOException {
-        try (GroupsDirectory node = GroupsDirectory.open(afterPowerLoss(), "A");
+        try (GroupsDirectory node = GroupsDirectory.open(afterPowerLoss(), "A", Long.MAX_VALUE);
                 DataDirectory group = orders(node)) {
             assertThat(group.log().recovered().tail()).containsExactly(ENTRY);
         }
@@ -129,7 +129,7 @@ class GroupsDirectoryTest {
     void a_group_that_is_deleted_after_a_crash_is_complete_without_its_node() throws IOException {
         Path data = afterPowerLoss();
 
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             node.delete("orders");
         }
 
@@ -143,7 +143,7 @@ class GroupsDirectoryTest {
     void a_group_whose_writes_were_dropped_can_be_deleted_and_its_copy_stays_refused() throws IOException {
         Path data = afterPowerLoss();
         Path away = Files.move(GroupsDirectory.of(data, "orders"), root.resolve("away"));
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             // This waits for the checkpoint that drops them.
             orders(node).close();
             FileTree.delete(GroupsDirectory.of(data, "orders"));
@@ -157,12 +157,12 @@ class GroupsDirectoryTest {
 
     @Test
     void the_usage_of_a_group_shows_the_trash_of_its_node_after_a_restart() throws IOException {
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             orders(node).close();
             node.delete("orders");
         }
 
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A");
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE);
                 DataDirectory group = orders(node)) {
             assertThat(group.isNew()).isTrue();
             assertThat(group.usage().trashBytes()).isGreaterThanOrEqualTo(32 << 10);
@@ -192,7 +192,7 @@ class GroupsDirectoryTest {
 
         assertThatThrownBy(() -> OfflineData.open(group)).hasMessageContaining(advice);
         assertThatThrownBy(() -> DataDirectory.open(group, BIRTH, "A", 1)).hasMessageContaining(advice);
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             assertThatThrownBy(() -> orders(node)).hasMessageContaining(advice);
         }
         assertThatThrownBy(() -> OfflineData.open(group)).hasMessageContaining(advice);
@@ -203,7 +203,7 @@ class GroupsDirectoryTest {
         Path data = afterPowerLoss();
         Path group = GroupsDirectory.of(data, "orders");
         Files.move(group, root.resolve("away"));
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             node.open("accounts", BIRTH, "A", Runnable::run).close();
             Files.move(root.resolve("away"), group);
 
@@ -215,7 +215,7 @@ class GroupsDirectoryTest {
     @Test
     void damage_in_a_checkpointed_record_is_reported_and_repaired() throws IOException {
         Path data = afterPowerLoss();
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             orders(node).close();
         }
         Path shared = data.resolve("shared-log");
@@ -226,7 +226,7 @@ class GroupsDirectoryTest {
         try (OfflineData damaged = OfflineData.open(shared)) {
             assertThat(damaged.damage()).singleElement().asString().contains("offset 64");
         }
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A");
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE);
                 DataDirectory group = orders(node)) {
             assertThat(group.log().recovered().tail()).containsExactly(ENTRY);
         }
@@ -241,7 +241,7 @@ class GroupsDirectoryTest {
         CompletableFuture<Void> dropped = new CompletableFuture<>();
         CompletableFuture<Void> later = new CompletableFuture<>();
         List<DataDirectory> others = new ArrayList<>();
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             try {
                 for (int i = 0; i < GroupsDirectory.SAVERS; i++) {
                     others.add(saving(node, "slow" + i, out -> released.acquireUninterruptibly()));
@@ -269,7 +269,7 @@ class GroupsDirectoryTest {
 
     @Test
     void a_group_acknowledges_nothing_after_the_shared_log_is_deleted() throws Exception {
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             DataDirectory group = orders(node);
             Durable durable = new Durable();
             group.log().start(durable);
@@ -317,7 +317,7 @@ class GroupsDirectoryTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void a_failed_fsync_of_one_group_halts_the_idle_ones_too() throws IOException {
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             DataDirectory orders = orders(node);
             DataDirectory idle = node.open("accounts", BIRTH, "A", Runnable::run);
             Durable durable = new Durable();
@@ -334,14 +334,14 @@ class GroupsDirectoryTest {
             assertThatThrownBy(idle::close).hasMessageContaining("fsync");
             assertThatThrownBy(() -> orders(node)).hasMessageContaining("fsync");
         }
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             orders(node).close();
         }
     }
 
     @Test
     void a_damaged_group_stays_as_it_was() throws IOException {
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE)) {
             orders(node).close();
             Path group = GroupsDirectory.of(root, "orders");
             Files.writeString(group.resolve(SegmentHeader.fileName(1)), "damaged");
@@ -355,7 +355,7 @@ class GroupsDirectoryTest {
     @Test
     void a_group_that_was_closed_is_complete_by_itself() throws IOException {
         Path data = afterPowerLoss();
-        try (GroupsDirectory node = GroupsDirectory.open(data, "A")) {
+        try (GroupsDirectory node = GroupsDirectory.open(data, "A", Long.MAX_VALUE)) {
             orders(node).close();
         }
         Files.move(GroupsDirectory.of(data, "orders"), root.resolve("alone"));
@@ -367,11 +367,12 @@ class GroupsDirectoryTest {
 
     @Test
     void nobody_else_uses_the_directory_of_a_running_node_or_of_its_groups() throws IOException {
-        try (GroupsDirectory node = GroupsDirectory.open(root, "A");
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE);
                 DataDirectory group = orders(node)) {
             assertThat(group.isNew()).isTrue();
             assertThatThrownBy(() -> orders(node)).hasMessageContaining("it is open already");
-            assertThatThrownBy(() -> GroupsDirectory.open(root, "B")).hasMessageContaining("in use by process");
+            assertThatThrownBy(() -> GroupsDirectory.open(root, "B", Long.MAX_VALUE))
+                    .hasMessageContaining("in use by process");
             assertThatThrownBy(() -> OfflineData.open(GroupsDirectory.of(root, "orders")))
                     .hasMessageContaining("in use by process");
         }
@@ -379,8 +380,8 @@ class GroupsDirectoryTest {
 
     @Test
     void an_idle_log_opens_its_files_again() throws IOException {
-        try (GroupsDirectory node =
-                        GroupsDirectory.open(root, "A", GroupsDirectory.Sizes.defaults(Duration.ofDays(1)));
+        try (GroupsDirectory node = GroupsDirectory.open(
+                        root, "A", GroupsDirectory.Sizes.defaults(Long.MAX_VALUE, Duration.ofDays(1)));
                 DataDirectory group = orders(node)) {
             writer(group).releaseDescriptors();
             writer(group).append(FIRST);

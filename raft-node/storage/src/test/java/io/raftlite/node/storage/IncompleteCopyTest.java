@@ -35,7 +35,7 @@ class IncompleteCopyTest {
     private static final Birth BIRTH = new Birth("raft", "c1", A, Configuration.ofVoters(List.of(A)));
     private static final int SEGMENT_BYTES = 1_024;
     private static final GroupsDirectory.Sizes SIZES =
-            new GroupsDirectory.Sizes(2_048, SEGMENT_BYTES, SEGMENT_BYTES, 1 << 20, Duration.ofDays(1));
+            new GroupsDirectory.Sizes(2_048, SEGMENT_BYTES, SEGMENT_BYTES, 1 << 20, Long.MAX_VALUE, Duration.ofDays(1));
     private static final int ENTRIES = 17;
     private static final long MISSING = -1;
 

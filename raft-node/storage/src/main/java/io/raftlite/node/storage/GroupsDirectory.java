@@ -36,6 +36,7 @@ public final class GroupsDirectory implements AutoCloseable {
      *
      * @param firstSegmentBytes small, because a node may have many groups, most of them short
      * @param checkpointBytes the size of the shared log at which a checkpoint begins
+     * @param heapBytes the part of the heap for writes that wait for a checkpoint
      * @param checkpointInterval the longest time between two checkpoints, after which idle logs also mark their end
      */
     record Sizes(
@@ -43,10 +44,12 @@ public final class GroupsDirectory implements AutoCloseable {
             long firstSegmentBytes,
             long segmentBytes,
             long checkpointBytes,
+            long heapBytes,
             Duration checkpointInterval) {
-        static Sizes defaults(Duration checkpointInterval) {
-            long checkpointBytes = Math.min(8 << 20, SharedLog.MAX_PENDING_BYTES / 2);
-            return new Sizes(DataDirectory.SEGMENT_BYTES, 32 << 10, 4 << 20, checkpointBytes, checkpointInterval);
+        static Sizes defaults(long heapBytes, Duration checkpointInterval) {
+            long checkpointBytes = Math.min(8 << 20, heapBytes / 2);
+            return new Sizes(
+                    DataDirectory.SEGMENT_BYTES, 32 << 10, 4 << 20, checkpointBytes, heapBytes, checkpointInterval);
         }
     }
 
@@ -110,6 +113,7 @@ public final class GroupsDirectory implements AutoCloseable {
                 new Directories(),
                 fsyncExecutor,
                 sizes.checkpointBytes,
+                sizes.heapBytes,
                 () -> checkpointer.execute(this::checkpoint));
         var unusedHalt = shared.diskFailure().thenAccept(cause -> logs.values().forEach(group -> group.halt(cause)));
         // Starts the fsync thread now, because the system may refuse a new thread later.
@@ -124,8 +128,8 @@ public final class GroupsDirectory implements AutoCloseable {
      * @param name the node's name in log lines
      * @throws StorageException if it is in use, damaged, or cannot be written; the message says what to do
      */
-    public static GroupsDirectory open(Path data, String name) throws StorageException {
-        return open(data, name, Sizes.defaults(CHECKPOINT_INTERVAL));
+    public static GroupsDirectory open(Path data, String name, long heapBytes) throws StorageException {
+        return open(data, name, Sizes.defaults(heapBytes, CHECKPOINT_INTERVAL));
     }
 
     static GroupsDirectory open(Path data, String name, Sizes sizes) throws StorageException {

@@ -129,7 +129,7 @@ class SharedLogTest {
             failure = new CompletableFuture<>();
             LogRecovery.Result log = recoverShared();
             writer = log.writer();
-            shared = new SharedLog("A", log, this, this::fsync, CHECKPOINT_BYTES, () -> dues++);
+            shared = new SharedLog("A", log, this, this::fsync, CHECKPOINT_BYTES, Long.MAX_VALUE, () -> dues++);
             assertThat(shared.checkpoint()).as(context).isEmpty();
             assertThat(lost).as(context).isEmpty();
             for (Map.Entry<String, Group> named : groups.entrySet()) {

@@ -1,4 +1,4 @@
-package io.raftlite.node.threads;
+package io.raftlite.common;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -9,6 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs tasks one after the other, in their order, on the threads of a shared pool. Thread-safe. */
 public final class SerialExecutor implements Executor {
+
+    /** A pool that keeps slow tasks apart from quick ones. */
+    public interface Pool extends Executor {
+
+        /** Runs a task that is likely to be slow on a thread of its own, so that no other waits for it. */
+        void executeDedicated(Runnable task);
+    }
+
+    /** A task that takes longer is slow. */
+    public static final Duration TIME_SLICE = Duration.ofMillis(2);
+
     private final Executor threads;
     private final Executor whenSlow;
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(2);
@@ -22,12 +33,12 @@ public final class SerialExecutor implements Executor {
     private volatile long runSinceNanos;
 
     /**
-     * Creates the executor. After a slow task it uses a dedicated thread of {@link SharedThreads}, until its tasks are quick
+     * Creates the executor. After a slow task it uses a dedicated thread of a {@link Pool}, until its tasks are quick
      * again.
      */
     public SerialExecutor(Executor threads) {
         this.threads = threads;
-        this.whenSlow = threads instanceof SharedThreads shared ? shared::executeDedicated : threads;
+        this.whenSlow = threads instanceof Pool shared ? shared::executeDedicated : threads;
     }
 
     @Override
@@ -68,7 +79,7 @@ public final class SerialExecutor implements Executor {
     /** Runs tasks for one time slice, and then yields the thread to other groups. */
     private void run() {
         runSinceNanos = System.nanoTime();
-        long endNanos = runSinceNanos + SharedThreads.TIME_SLICE.toNanos();
+        long endNanos = runSinceNanos + TIME_SLICE.toNanos();
         try {
             for (Runnable task = next(endNanos); task != null; task = next(endNanos)) {
                 task.run();
@@ -99,6 +110,7 @@ public final class SerialExecutor implements Executor {
     }
 
     /** Returns the thread that runs a task now; null if none does. */
+    @SuppressWarnings("exports") // The annotation is needed only to compile this module.
     public @Nullable Thread thread() {
         return thread;
     }

@@ -134,8 +134,8 @@ class FileDescriptorsTest {
     }
 
     private static void run(Path root) throws Exception {
-        GroupsDirectory node =
-                GroupsDirectory.open(root.resolve("node"), "A", GroupsDirectory.Sizes.defaults(Duration.ofDays(1)));
+        GroupsDirectory node = GroupsDirectory.open(
+                root.resolve("node"), "A", GroupsDirectory.Sizes.defaults(Long.MAX_VALUE, Duration.ofDays(1)));
         Client group = new Client(node.open("orders", BIRTH, "A", task -> new Thread(task).start()));
         Client plain = new Client(DataDirectory.open(root.resolve("plain"), BIRTH, "A", 1));
         for (Client client : List.of(group, plain)) {

@@ -5,7 +5,7 @@ import io.raftlite.NodeId;
 import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
-import io.raftlite.node.threads.SerialExecutor;
+import io.raftlite.common.SerialExecutor;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.NodeId;
 import io.raftlite.Ready;
-import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.storage.SegmentWrite.SegmentId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,9 +51,6 @@ final class SharedLog {
     /** A larger write gains little from a shared fsync, and the other groups would wait for it. */
     static final int MAX_WRITE_BYTES = 64 << 10;
 
-    /** The part of the heap for pending writes. */
-    static final long MAX_PENDING_BYTES = MemoryPlan.ofProcess().bytes(MemoryPlan.Part.SHARED_LOG);
-
     static final String NAME = "shared-log";
     static final Birth BIRTH = new Birth(NAME, NAME, NodeId.of(NAME), Configuration.EMPTY);
     static final HardState ONLY_TERM = new HardState(1, NodeId.NONE);
@@ -85,6 +81,7 @@ final class SharedLog {
     private final Groups groups;
     private final SnapshotFiles snapshots;
     private final long checkpointBytes;
+    private final long maxPendingBytes;
     private final Runnable requestCheckpoint;
     private final Executor fsyncExecutor;
 
@@ -111,6 +108,7 @@ final class SharedLog {
 
     /**
      * @param fsyncExecutor has one thread
+     * @param heapBytes the part of the heap for pending writes
      * @param requestCheckpoint asks for a {@link #checkpoint} once {@code checkpointBytes} are pending; must not block
      */
     SharedLog(
@@ -119,12 +117,14 @@ final class SharedLog {
             Groups groups,
             Executor fsyncExecutor,
             long checkpointBytes,
+            long heapBytes,
             Runnable requestCheckpoint)
             throws IOException {
         this.name = name;
         this.groups = groups;
         this.snapshots = log.snapshots();
         this.checkpointBytes = checkpointBytes;
+        this.maxPendingBytes = Math.min(MAX_BACKLOG * checkpointBytes, heapBytes);
         this.requestCheckpoint = requestCheckpoint;
         this.fsyncExecutor = fsyncExecutor;
         this.writer = log.writer();
@@ -246,7 +246,7 @@ final class SharedLog {
     private boolean write(List<ByteBuffer> writes) throws IOException {
         synchronized (writer) {
             requireWorkingDisk();
-            if (pendingBytes >= Math.min(MAX_BACKLOG * checkpointBytes, MAX_PENDING_BYTES)) {
+            if (pendingBytes >= maxPendingBytes) {
                 return false;
             }
             return tryUnlessFull(() -> {
