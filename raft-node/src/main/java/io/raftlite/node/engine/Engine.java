@@ -65,9 +65,6 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements ReplicaInternals {
     private static final Logger logger = LoggerFactory.getLogger(Engine.class);
 
-    /** How many entries the lost members of a recovery may have had beyond the survivors: hours of the highest load. */
-    private static final long LOST_ENTRIES = 1_000_000_000;
-
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final EngineHost host;
@@ -202,11 +199,7 @@ public final class Engine implements ReplicaInternals {
                 new Replica.Options(
                         lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory));
         replica.useBackupIndex(machine.restorable()::backupIndex);
-        if (directory.filter(DataDirectory::needsAllVotes).isPresent()) {
-            replica.recovered(LOST_ENTRIES);
-        } else {
-            directory.ifPresent(data -> replica.skip(data.log().lostIndex()));
-        }
+        directory.ifPresent(data -> data.skipLostEntries(replica));
         replica.limitPriority(priorityLimit());
         // In a group that is created from a backup, only the member that has read the file can found the log.
         if (isFromBackup

@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
 import io.raftlite.Member;
+import io.raftlite.replica.Replica;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
     public static final long SEGMENT_BYTES = 16 << 20;
+
+    /** How many entries the lost members of a recovery may have had beyond the survivors: hours of the highest load. */
+    private static final long LOST_ENTRIES = 1_000_000_000;
 
     private static final String IDENTITY_TEMPORARY = "identity.tmp";
     private static final int PROBE_BYTES = 4096;
@@ -422,6 +426,15 @@ public final class DataDirectory implements AutoCloseable {
     /** Returns whether the cluster was recovered from a lost quorum, so that its first election needs every survivor. */
     public boolean needsAllVotes() {
         return identity.recovery().filter(QuorumRecovery::needsAllVotes).isPresent();
+    }
+
+    /** Keeps a new replica from using the indexes that the lost members of a recovery may have given to other commands. */
+    public void skipLostEntries(Replica replica) {
+        if (needsAllVotes()) {
+            replica.recovered(LOST_ENTRIES);
+        } else {
+            replica.skip(log.lostIndex());
+        }
     }
 
     IdentityFile identity() {
