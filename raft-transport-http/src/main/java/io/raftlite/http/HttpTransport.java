@@ -1,5 +1,7 @@
 package io.raftlite.http;
 
+import io.raftlite.Configuration;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -25,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +76,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private volatile BooleanSupplier mayLog = () -> true;
     private volatile Inbox inbox = NO_INBOX;
     private volatile boolean isClosed;
+    private Configuration followed = Configuration.EMPTY;
 
     /**
      * Prepares the connections to the peers; nothing is sent before the first {@link #send}.
@@ -219,6 +223,27 @@ public final class HttpTransport implements Transport, AutoCloseable {
         self.log(status.logId(), status.firstIndex());
         boolean isEmpty = status.configurationIndex() == 0 && status.lastIndex() < status.firstIndex();
         guard.log(isEmpty, status.lastIndex());
+    }
+
+    /**
+     * Takes the members, their incarnations and the id of the log from this node's status. Call it before the first {@link #send},
+     * and after each loop iteration, from one thread at a time. It replaces {@link #members(Map)}, {@link #configuration} and {@link #log}.
+     *
+     * @param addresses returns where a member is reached
+     */
+    public void follow(Status status, Function<Member, URI> addresses) {
+        if (!status.configuration().equals(followed)) {
+            followed = status.configuration();
+            Map<NodeId, Peering> peerings = new TreeMap<>();
+            for (Member member : followed.members()) {
+                peerings.put(member.id(), new Peering(addresses.apply(member), member.incarnation()));
+            }
+            // The configuration must not be used as evidence until its index is known.
+            configuration(status.configurationIndex(), false);
+            members(peerings);
+        }
+        configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
+        log(status);
     }
 
     /**

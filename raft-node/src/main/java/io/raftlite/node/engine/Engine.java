@@ -1,6 +1,5 @@
 package io.raftlite.node.engine;
 
-import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
@@ -13,7 +12,6 @@ import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Inbox;
 import io.raftlite.http.PeerStatus;
-import io.raftlite.http.Peering;
 import io.raftlite.http.SnapshotPuller;
 import io.raftlite.http.SystemClock;
 import io.raftlite.http.TokenBucket;
@@ -43,11 +41,9 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -108,7 +104,6 @@ public final class Engine implements ReplicaInternals {
 
     private volatile int sessions;
     private volatile boolean holdsElections;
-    private Configuration published = Configuration.EMPTY;
 
     public Engine(
             EngineHost host,
@@ -306,18 +301,7 @@ public final class Engine implements ReplicaInternals {
 
     /** Publishes the status after a loop iteration, and passes membership changes to the transport. */
     private void publish(StatusMonitor to, Status status) {
-        if (!status.configuration().equals(published)) {
-            published = status.configuration();
-            Map<NodeId, Peering> peerings = new TreeMap<>();
-            for (Member member : published.members()) {
-                peerings.put(member.id(), new Peering(URI.create(member.address()), member.incarnation()));
-            }
-            // The configuration must not be used as evidence until its index is known.
-            transport.configuration(status.configurationIndex(), false);
-            transport.members(peerings);
-        }
-        transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
-        transport.log(status);
+        transport.follow(status, member -> URI.create(member.address()));
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
             cacheBytes = share;
