@@ -110,6 +110,10 @@ public final class ReplicaDriver {
      * @param machine a new one; it gets the state from the storage and the leader
      */
     public static Builder builder(String id, List<String> founders, StateMachine machine) {
+        if (machine instanceof TypedMachine<?, ?, ?> typed) {
+            // Refuses a proxy.
+            var unused = typed.commands();
+        }
         return new Builder(NodeId.of(id), founders.stream().map(NodeId::of).toList(), machine);
     }
 

@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class FormatResolver {
 
     /** @param prototype the value at this position in the state of a new machine; see {@link CollectionOrder} */
     ValueFormat of(Type type, @Nullable Object prototype) {
+        if (type instanceof WildcardType) {
+            return of(bound(type), prototype);
+        }
         if (type == String.class && purpose == EncodingPurpose.SNAPSHOT) {
             return ScalarFormat.EXACT_TEXT;
         }
@@ -62,11 +66,16 @@ final class FormatResolver {
         throw unknown(type);
     }
 
+    /** Kotlin declares its {@code Map<String, Int>} to Java as {@code Map<String, ? extends Integer>}. */
+    private static Type bound(Type type) {
+        return type instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : type;
+    }
+
     private CollectionOrder ordering(ParameterizedType type, String arguments, @Nullable Object prototype) {
         Class<?> raw = (Class<?>) type.getRawType();
         String name = raw.getSimpleName() + "<" + arguments + ">";
         boolean isSorted = raw != Set.class && raw != Map.class;
-        Type key = type.getActualTypeArguments()[0];
+        Type key = bound(type.getActualTypeArguments()[0]);
         if (isSorted && !(key instanceof Class<?> simple && Comparable.class.isAssignableFrom(simple))) {
             throw new IllegalArgumentException("a " + name + " cannot be sorted when it is read, because "
                     + key.getTypeName() + " is not Comparable: make it so, or declare a Set or Map");

@@ -119,8 +119,19 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         return timeMillis;
     }
 
-    /** Returns how commands and queries are written. */
+    /**
+     * Returns how commands and queries are written.
+     *
+     * @throws IllegalArgumentException if this is a proxy of a machine; every member calls this at its start
+     */
     public final Codec<C> commands() {
+        // Spring creates its proxies without a constructor, and cannot pass final methods on.
+        if (commands == null) {
+            throw new IllegalArgumentException(
+                    getClass().getName() + " is a proxy, on which the final methods of TypedMachine cannot"
+                            + " run. Move annotations such as @Timed or @Transactional to a bean that uses the node, exclude the machine from"
+                            + " aspects, or create it with new");
+        }
         return commands;
     }
 
@@ -190,7 +201,12 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
      * @throws OutOfMemoryError if that state does not fit into the heap beside the current one
      */
     public final void decodeOnTrial(InputStream snapshot) throws IOException {
-        var unused = canonicalStates.read(snapshot);
+        var unused = decodeSnapshot(snapshot);
+    }
+
+    /** Returns the state in a snapshot, and leaves that of this machine as it is. The test kit shows states with it. Thread-safe. */
+    public final S decodeSnapshot(InputStream snapshot) throws IOException {
+        return canonicalStates.read(snapshot);
     }
 
     /**

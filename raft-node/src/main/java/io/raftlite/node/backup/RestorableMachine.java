@@ -66,6 +66,10 @@ public final class RestorableMachine implements StateMachine {
      * @param isInMemory whether the log of this node is in its heap
      */
     public RestorableMachine(String node, StateMachine machine, Path directory, boolean isInMemory) {
+        if (machine instanceof TypedMachine<?, ?, ?> typed) {
+            // Refuses a proxy.
+            var unused = typed.commands();
+        }
         this.node = node;
         this.machine = machine;
         this.directory = directory;
