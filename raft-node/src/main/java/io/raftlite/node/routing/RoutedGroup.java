@@ -40,11 +40,11 @@ public final class RoutedGroup implements AutoCloseable {
 
     /** The key is hashed, so that any text fits into a header, and no client uses the same key by chance. */
     public CompletableFuture<Applied> submit(ByteBuffer command, Origin.Keyed key) {
-        Origin hashed = new Origin.Keyed(
+        Origin.Keyed hashed = new Origin.Keyed(
                 "typed:" + ByteString.encodeUtf8(key.key()).sha256().base64Url());
         return Calls.tooLarge(command)
                 .map(CompletableFuture::<Applied>failedFuture)
-                .orElseGet(() -> relay(calls.submit(command, hashed)));
+                .orElseGet(() -> relay(context.inOneGroup(hashed, () -> calls.submit(command, hashed))));
     }
 
     public CompletableFuture<Applied> read(ByteBuffer query) {

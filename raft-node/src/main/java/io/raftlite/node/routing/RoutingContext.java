@@ -18,6 +18,8 @@ import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +27,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +71,10 @@ final class RoutingContext implements CallContext {
 
     /** The queues know a session by a handle, because the ids of two incarnations may be equal. */
     private final Map<Long, Opened> sessions = new ConcurrentHashMap<>();
+
+    /** For each keyed call in flight, the id of the group that may have applied it; empty if none may have. */
+    private final Map<Origin.Keyed, AtomicReference<String>> keyed =
+            Collections.synchronizedMap(new IdentityHashMap<>());
 
     private final AtomicLong lastHandle = new AtomicLong();
 
@@ -171,13 +179,34 @@ final class RoutingContext implements CallContext {
             return harmless(target -> target.read(read.query()));
         }
         if (call instanceof Call.Submit submit && submit.origin() instanceof Origin.Keyed key) {
-            return attempt(target -> target.submit(submit.command(), key));
+            return submit(submit.command(), key);
         }
         if (call instanceof Call.Register) {
             String groupId = host.directory().id(group);
             return harmless(target -> target.register().thenApply(session -> handle(new Opened(session, groupId))));
         }
         throw new IllegalArgumentException("this call cannot be routed: " + call);
+    }
+
+    /** Runs a keyed call, whose retries must not reach a later group with the same name: that one does not know the key. */
+    CompletableFuture<Applied> inOneGroup(Origin.Keyed key, Supplier<CompletableFuture<Applied>> call) {
+        keyed.put(key, new AtomicReference<>(""));
+        return call.get().whenComplete((applied, failure) -> keyed.remove(key));
+    }
+
+    private CompletableFuture<Applied> submit(ByteBuffer command, Origin.Keyed key) {
+        AtomicReference<String> reached = keyed.getOrDefault(key, new AtomicReference<>(""));
+        String groupId = host.directory().id(group);
+        if (!"".equals(reached.get()) && !groupId.equals(reached.get())) {
+            return CompletableFuture.failedFuture(
+                    new RaftException.Rejected("the group has been replaced during this call"));
+        }
+        return attempt(target -> target.submit(command, key)).whenComplete((applied, failure) -> {
+            RaftException reason = failure == null ? null : Calls.reason(failure);
+            if (reason instanceof RaftException.OutcomeUnknown || reason instanceof RaftException.NodeStopped) {
+                reached.set(groupId);
+            }
+        });
     }
 
     private Applied handle(Opened opened) {

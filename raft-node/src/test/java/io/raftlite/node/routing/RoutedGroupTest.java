@@ -11,6 +11,7 @@ import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import io.undertow.Undertow;
 import io.undertow.util.HttpString;
 import java.net.InetAddress;
@@ -34,6 +35,7 @@ class RoutedGroupTest {
     private static final class FakeDirectory implements GroupDirectory {
         private final List<Integer> current;
         private volatile List<Integer> known;
+        private volatile String id = "";
 
         private FakeDirectory(List<Integer> known, List<Integer> current) {
             this.known = known;
@@ -57,7 +59,7 @@ class RoutedGroupTest {
 
         @Override
         public String id(String group) {
-            return "";
+            return id;
         }
 
         @Override
@@ -130,6 +132,28 @@ class RoutedGroupTest {
     void a_node_with_an_outdated_catalog_finds_a_fixed_group() throws Exception {
         try (RoutedGroup group = group(new FakeDirectory(List.of(), List.of(healthyPort)), LONG)) {
             assertThat(group.read(NOTHING).get(20, SECONDS).index()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void a_keyed_command_is_not_repeated_at_a_later_group_with_the_same_name() throws Exception {
+        int port = FreePorts.next();
+        FakeDirectory directory = new FakeDirectory(List.of(port), List.of(port));
+        directory.id = "first";
+        Undertow dying = Undertow.builder()
+                .addHttpListener(port, "127.0.0.1", exchange -> {
+                    directory.id = "second";
+                    directory.known = List.of(healthyPort);
+                    exchange.getConnection().close();
+                })
+                .build();
+        dying.start();
+        try (RoutedGroup group = group(directory, LONG)) {
+            assertThatThrownBy(() ->
+                            group.submit(NOTHING, new Origin.Keyed("payment")).get(20, SECONDS))
+                    .hasCauseInstanceOf(RaftException.OutcomeUnknown.class);
+        } finally {
+            dying.stop();
         }
     }
 }
