@@ -9,6 +9,7 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Storage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -66,6 +67,7 @@ public final class StorageContract {
                 contract.check("an empty disk is that of a server that never ran", StorageContract::emptyDisk),
                 contract.check("what was reported durable survives the process", StorageContract::survival),
                 contract.check("a term and a vote need no entry to be kept", StorageContract::voteAlone),
+                contract.check("the commit hint of a write is kept with its entries", StorageContract::commitHint),
                 contract.check("every write is reported, in the order of their sequence", StorageContract::order),
                 contract.check("what a process leaves is some first part of its writes", StorageContract::prefix),
                 contract.check("a record truncates and appends at once", StorageContract::truncation),
@@ -78,6 +80,11 @@ public final class StorageContract {
                 contract.check("entries stay until they may be deleted", StorageContract::tail),
                 contract.check("an installed snapshot takes the place of the log", StorageContract::installation),
                 contract.check("a pinned snapshot outlives later ones", StorageContract::pins),
+                contract.check("a snapshot that is saved again replaces its copy", StorageContract::replacement),
+                contract.check(
+                        "a snapshot that cannot be written is reported, and the last one stays",
+                        StorageContract::failedSave),
+                contract.check("an installed snapshot stays until it was opened", StorageContract::lateOpening),
                 contract.check("a snapshot that was never saved cannot be opened", StorageContract::unknownSnapshot));
     }
 
@@ -99,8 +106,8 @@ public final class StorageContract {
     }
 
     private static void survival(StorageFixture fixture) throws IOException {
-        List<Entry> entries =
-                List.of(fixture.entry(1, 1, "one"), fixture.entry(2, 1, ""), fixture.entry(3, 4, "three"));
+        Entry noOp = Entry.of(new EntryId(2, 1), 2, Entry.Type.NO_OP, ByteBuffer.allocate(0));
+        List<Entry> entries = List.of(fixture.entry(1, 1, "one"), noOp, fixture.entry(3, 4, "three"));
         fixture.persist(4, "B", 0, entries);
         fixture.awaitPersisted();
 
@@ -122,6 +129,16 @@ public final class StorageContract {
 
         fixture.requireEqual("term and vote", fixture.state().hardState(), new HardState(7, NodeId.of("C")));
         fixture.requireEqual("last index", fixture.state().lastIndex(), 0L);
+    }
+
+    /** By the hint, a server knows after a restart that the id of its log is committed. */
+    private static void commitHint(StorageFixture fixture) throws IOException {
+        fixture.persist(new HardState(1, NodeId.of("A")), 2, fixture.entries(1, 3, 1));
+        fixture.awaitPersisted();
+
+        fixture.restart();
+
+        fixture.requireEqual("commit hint", fixture.state().commitHint(), 2L);
     }
 
     private static void order(StorageFixture fixture) {
@@ -163,7 +180,7 @@ public final class StorageContract {
     }
 
     private static void configurations(StorageFixture fixture) throws IOException {
-        Configuration later = Configuration.ofVoters(List.of(NodeId.of("A"), NodeId.of("D")));
+        Configuration later = TransportFixture.MEMBERS;
         Entry change = Entry.of(new EntryId(2, 1), 0, Entry.Type.CONFIGURATION, later.encode());
         fixture.persist(1, "A", 0, List.of(fixture.entry(1, 1, "x"), change, fixture.entry(3, 1, "y")));
         fixture.awaitPersisted();
@@ -286,6 +303,38 @@ public final class StorageContract {
         fixture.requireEqual("latest content", fixture.content(fixture.meta(8, 1)), "the state at 8");
         fixture.storage().pin(fixture.meta(3, 1), false);
         fixture.requireEqual("latest content", fixture.content(fixture.meta(8, 1)), "the state at 8");
+    }
+
+    private static void replacement(StorageFixture fixture) throws IOException {
+        fixture.persist(1, "A", 0, fixture.entries(1, 5, 1));
+        fixture.awaitPersisted();
+        fixture.save(fixture.meta(3, 1), "the first copy");
+
+        fixture.save(fixture.meta(3, 1), "the second copy");
+
+        fixture.requireEqual("content", fixture.content(fixture.meta(3, 1)), "the second copy");
+    }
+
+    private static void failedSave(StorageFixture fixture) throws IOException {
+        fixture.persist(1, "A", 0, fixture.entries(1, 5, 1));
+        fixture.awaitPersisted();
+        fixture.save(fixture.meta(3, 1), "the state at 3");
+
+        fixture.failSave(fixture.meta(5, 1));
+
+        fixture.requireEqual("content", fixture.content(fixture.meta(3, 1)), "the state at 3");
+        fixture.restart();
+        fixture.requireEqual("base", fixture.state().base(), fixture.meta(3, 1));
+    }
+
+    private static void lateOpening(StorageFixture fixture) throws IOException {
+        fixture.save(fixture.meta(10, 2), "the state at 10");
+        fixture.install(2, fixture.meta(10, 2), fixture.entries(11, 12, 2));
+        fixture.awaitPersisted();
+
+        fixture.save(fixture.meta(12, 2), "the state at 12");
+
+        fixture.requireEqual("content", fixture.content(fixture.meta(10, 2)), "the state at 10");
     }
 
     private static void unknownSnapshot(StorageFixture fixture) {

@@ -110,12 +110,16 @@ final class StorageFixture implements AutoCloseable {
 
     /** Returns the header of a snapshot whose last entry is one of {@link #entries}. */
     SnapshotMeta meta(long index, long term) {
-        return new SnapshotMeta(new EntryId(index, term), index, 0, INITIAL);
+        return new SnapshotMeta(new EntryId(index, term), index, 1, TransportFixture.MEMBERS);
     }
 
     void persist(long term, String votedFor, long truncateFrom, List<Entry> entries) {
         HardState hardState = new HardState(term, NodeId.of(votedFor));
         storage().persist(new Ready.Persist(++sequence, hardState, 0, truncateFrom, entries));
+    }
+
+    void persist(HardState hardState, long commitHint, List<Entry> entries) {
+        storage().persist(new Ready.Persist(++sequence, hardState, commitHint, 0, entries));
     }
 
     void install(long term, SnapshotMeta snapshot, List<Entry> entries) {
@@ -152,8 +156,21 @@ final class StorageFixture implements AutoCloseable {
     }
 
     void save(SnapshotMeta snapshot, String content) {
+        reports.saved.clear();
         storage().save(snapshot, out -> out.write(content.getBytes(StandardCharsets.UTF_8)));
         await("the snapshot of " + snapshot.last() + " is saved", () -> reports.saved.contains(snapshot));
+    }
+
+    /** Saves a snapshot whose writing throws. */
+    void failSave(SnapshotMeta snapshot) {
+        storage().save(snapshot, out -> {
+            out.write(1);
+            throw new IOException("the state machine fails");
+        });
+        bench.await(() -> !reports.failures.isEmpty() || reports.saved.contains(snapshot));
+        SafetyChecker.require(
+                !reports.failures.isEmpty(), "a snapshot whose writing has thrown was not reported with saveFailed");
+        reports.failures.clear();
     }
 
     String content(SnapshotMeta snapshot) throws IOException {
@@ -171,7 +188,13 @@ final class StorageFixture implements AutoCloseable {
     }
 
     void requireEqual(String what, Object is, Object must) {
-        SafetyChecker.require(is.equals(must), what + ": it is " + is + ", and must be " + must);
+        SafetyChecker.require(
+                is.equals(must),
+                () -> what + ": it is " + is + ", and must be " + must
+                        + FieldDifference.between(is, must)
+                                .filter(field -> !field.path().isEmpty())
+                                .map(field -> "; see " + field.path())
+                                .orElse(""));
     }
 
     @Override

@@ -3,14 +3,17 @@ package io.raftlite.sim;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -49,6 +52,14 @@ public final class TransportContract {
         /** Starts a node again, at the same address. */
         void start(NodeId node) throws IOException;
 
+        /**
+         * Returns whether the transport sends a {@link Handshake} of its own in place of that in an envelope, and judges requests by it,
+         * as {@code HttpTransport} does.
+         */
+        default boolean hasOwnHandshakes() {
+            return false;
+        }
+
         /** Waits until {@code condition} holds, or until a timeout. */
         void await(BooleanSupplier condition);
 
@@ -63,6 +74,13 @@ public final class TransportContract {
 
     private static final int LARGE_BYTES = 256 << 10;
     private static final int MANY = 200;
+    private static final long NONCE = 41;
+    private static final Handshake HANDSHAKE = new Handshake(1, 1, 31, 32);
+
+    /** A busy machine may delay a few calls for so long, but a {@code send} that waits for the network delays most. */
+    private static final Duration SLOW_SEND = Duration.ofMillis(20);
+
+    private static final int MAX_SLOW_SENDS = 40;
     private static final long HIGHEST = (1L << 53) - 1;
 
     private TransportContract() {}
@@ -102,6 +120,8 @@ public final class TransportContract {
             String name, Function<Envelope, Message> request, Function<Envelope, Optional<Message>> response) {}
 
     private static List<Sample> samples() {
+        // Each component differs from its default in some sample, so that its loss shows.
+        OptionalLong applied = OptionalLong.of(4);
         List<Entry> entries = List.of(
                 Entry.of(new EntryId(7, 3), 11, Entry.Type.NO_OP, ByteBuffer.allocate(0)),
                 Entry.of(new EntryId(8, 3), 12, Entry.Type.COMMAND, ByteBuffer.wrap(new byte[] {-1, 0, 'x'})));
@@ -114,6 +134,14 @@ public final class TransportContract {
                         "vote",
                         envelope -> new Message.VoteRequest(envelope, 4, new EntryId(7, 2), true),
                         response -> Optional.of(new Message.VoteResponse(response, 4, false))),
+                new Sample(
+                        "granted vote",
+                        envelope -> new Message.VoteRequest(envelope, 4, new EntryId(7, 2), false),
+                        response -> Optional.of(new Message.VoteResponse(response, 4, true))),
+                new Sample(
+                        "refused pre-vote",
+                        envelope -> new Message.PreVoteRequest(envelope, 4, EntryId.ZERO),
+                        response -> Optional.of(new Message.PreVoteResponse(response, 3, false))),
                 new Sample(
                         "append",
                         envelope -> new Message.AppendRequest(envelope, 3, new EntryId(6, 2), entries, 6, 5),
@@ -128,6 +156,14 @@ public final class TransportContract {
                         envelope -> new Message.Heartbeat(envelope, 3, 6, 5, 400),
                         response -> Optional.of(new Message.HeartbeatResponse(response, 3, 6, 5, 400))),
                 new Sample(
+                        "heartbeat that lets a follower quiesce",
+                        envelope -> new Message.Heartbeat(envelope, 3, 6, 5, 400, true),
+                        response -> Optional.of(new Message.HeartbeatResponse(response, 3, 6, 5, 400, applied, true))),
+                new Sample(
+                        "failed snapshot",
+                        envelope -> new Message.InstallSnapshot(envelope, 3, TransportFixture.SNAPSHOT, 12, 5),
+                        response -> Optional.of(new Message.InstallSnapshotResponse(response, 3, 12, 0, true, 5))),
+                new Sample(
                         "snapshot",
                         envelope -> new Message.InstallSnapshot(envelope, 3, TransportFixture.SNAPSHOT, 12, 5),
                         response -> Optional.of(new Message.InstallSnapshotResponse(response, 3, 12, 900, false, 5))),
@@ -140,8 +176,8 @@ public final class TransportContract {
     }
 
     private static void exchange(TransportFixture fixture, Sample sample) {
-        Message request = sample.request.apply(fixture.envelope(0, 1, 1));
-        Optional<Message> response = sample.response.apply(fixture.envelope(1, 0, 1));
+        Message request = sample.request.apply(fixture.envelope(0, 1, NONCE).with(HANDSHAKE));
+        Optional<Message> response = sample.response.apply(fixture.envelope(1, 0, NONCE));
         fixture.respond(1, message -> message.equals(request) ? response : Optional.empty());
 
         fixture.send(request);
@@ -192,13 +228,21 @@ public final class TransportContract {
 
     private static void stoppedNode(TransportFixture fixture) throws IOException {
         fixture.stop(1);
-
+        int slow = 0;
         for (int nonce = 1; nonce <= MANY; nonce++) {
+            WallClockWaiter stopwatch = new WallClockWaiter();
             fixture.send(fixture.heartbeat(0, 1, nonce));
             fixture.send(new Message.AppendRequest(
                     fixture.envelope(0, 1, MANY + nonce), 3, new EntryId(6, 2), List.of(), 6, 0));
+            slow += stopwatch.hasPassed(SLOW_SEND) ? 1 : 0;
+            SafetyChecker.require(
+                    slow < MAX_SLOW_SENDS,
+                    "send never blocks, and " + slow + " of the first " + nonce + " rounds took more than "
+                            + SLOW_SEND.toMillis()
+                            + " ms: put the message into a bounded queue, and connect on another thread");
         }
         Message other = fixture.heartbeat(0, 2, 1);
+
         fixture.send(other);
 
         fixture.requireArrival(other);

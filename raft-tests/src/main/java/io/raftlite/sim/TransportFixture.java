@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.SnapshotMeta;
@@ -17,8 +18,19 @@ import java.util.function.LongFunction;
  * 0.
  */
 final class TransportFixture {
-    static final SnapshotMeta SNAPSHOT = new SnapshotMeta(
-            new EntryId(900, 2), 1_234, 4, Configuration.ofVoters(List.of(NodeId.of("A"), NodeId.of("B"))));
+    /** No component has its default. */
+    static final Configuration MEMBERS = new Configuration(
+            List.of(
+                    new Member(NodeId.of("A"), "http://a:5000", Member.Kind.VOTER, 51),
+                    new Member(NodeId.of("B"), "http://b:5000", Member.Kind.LEAVING, 52),
+                    new Member(NodeId.of("C"), "http://c:5000", Member.Kind.LEARNER, 53)),
+            List.of(NodeId.of("A"), NodeId.of("B")),
+            2,
+            54);
+
+    static final SnapshotMeta SNAPSHOT = new SnapshotMeta(new EntryId(900, 2), 1_234, 4, MEMBERS);
+
+    private static final long SESSION = 21;
 
     private static final long MAX_TRIES = 10_000;
 
@@ -29,7 +41,7 @@ final class TransportFixture {
     }
 
     Envelope envelope(int from, int to, long nonce) {
-        return new Envelope(bench.cluster(), node(from), node(to), 1, 0, nonce);
+        return new Envelope(bench.cluster(), node(from), node(to), 1, SESSION, nonce);
     }
 
     private NodeId node(int number) {
@@ -63,9 +75,25 @@ final class TransportFixture {
     void requireArrival(Message message) {
         NodeId to = message.envelope().to();
         bench.await(() -> bench.received(to).contains(message));
-        SafetyChecker.require(
-                bench.received(to).contains(message),
-                "it did not arrive: " + message + "; " + to + " received " + bench.received(to));
+        List<Message> received = List.copyOf(bench.received(to));
+        boolean isHandshakeFree =
+                bench.hasOwnHandshakes() || message.envelope().handshake().isEmpty();
+        if (received.stream()
+                .anyMatch(one -> one.equals(message)
+                        && (isHandshakeFree
+                                || one.envelope()
+                                        .handshake()
+                                        .equals(message.envelope().handshake())))) {
+            return;
+        }
+        String text = received.stream()
+                .filter(one -> received.size() == 1 && one.getClass() == message.getClass())
+                .findFirst()
+                .flatMap(changed -> FieldDifference.between(message, changed))
+                .map(field -> "it arrived with " + field.path() + " = " + field.other() + " in place of " + field.one()
+                        + ": " + message)
+                .orElse("it did not arrive: " + message + "; " + to + " received " + received);
+        throw new SimulationException(text);
     }
 
     /** Sends one message after the other, until one has arrived. */

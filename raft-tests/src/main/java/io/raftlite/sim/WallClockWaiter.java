@@ -16,4 +16,9 @@ final class WallClockWaiter {
             // Spin for a second at most; this package may not use Thread.
         }
     }
+
+    /** Returns whether more than this time has passed since this object was created. */
+    boolean hasPassed(Duration time) {
+        return System.currentTimeMillis() - firstMillis > time.toMillis();
+    }
 }

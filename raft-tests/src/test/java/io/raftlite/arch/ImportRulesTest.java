@@ -124,6 +124,9 @@ final class ImportRulesTest {
             .resideInAPackage(SIM)
             .and()
             .doNotHaveFullyQualifiedName(SIM + ".TempDirectories")
+            .and()
+            // It names the component of a user's record in which two values differ.
+            .doNotHaveFullyQualifiedName(SIM + ".FieldDifference")
             .should()
             .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.util.stream", CORE, REPLICA, TYPED, SIM)));
 

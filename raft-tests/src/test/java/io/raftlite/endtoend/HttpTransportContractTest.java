@@ -104,6 +104,11 @@ class HttpTransportContractTest {
         }
 
         @Override
+        public boolean hasOwnHandshakes() {
+            return true;
+        }
+
+        @Override
         public String cluster() {
             return CLUSTER;
         }

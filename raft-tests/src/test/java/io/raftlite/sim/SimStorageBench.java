@@ -1,7 +1,10 @@
 package io.raftlite.sim;
 
+import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** The fixture for {@link StorageContract} on a {@link SimStorage} with any disk, without a cluster. */
 public final class SimStorageBench implements StorageContract.Bench {
@@ -37,4 +40,11 @@ public final class SimStorageBench implements StorageContract.Bench {
 
     @Override
     public void close() {}
+
+    /** Returns the checks of the contract. The simulator ends a run if a state machine cannot write its snapshot, so that one is left out. */
+    public static List<ContractCheck> checks(Function<Configuration, SimDisk> disks) {
+        return StorageContract.checks(initial -> new SimStorageBench(disks.apply(initial))).stream()
+                .filter(check -> !check.name().startsWith("a snapshot that cannot be written"))
+                .toList();
+    }
 }

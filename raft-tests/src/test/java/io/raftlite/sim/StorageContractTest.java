@@ -15,9 +15,12 @@ import io.raftlite.replica.Storage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -27,8 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 class StorageContractTest {
     @TestFactory
     Stream<DynamicTest> the_simulated_storage_keeps_the_contract() {
-        return StorageContract.checks(initial -> new SimStorageBench(new ModelDisk(initial))).stream()
-                .map(check -> dynamicTest(check.name(), check::run));
+        return SimStorageBench.checks(ModelDisk::new).stream().map(check -> dynamicTest(check.name(), check::run));
     }
 
     @TestFactory
@@ -100,7 +102,7 @@ class StorageContractTest {
 
     /** Forwards to a {@link MemoryStorage}; tests override one method to break it. */
     private static class ForwardingStorage implements Storage {
-        private final MemoryStorage inner = new MemoryStorage();
+        final MemoryStorage inner = new MemoryStorage();
 
         @Override
         public void start(Listener listener) {
@@ -138,6 +140,99 @@ class StorageContractTest {
         }
     }
 
+    /** Returns the checks that fail for a storage that keeps its content through restarts. */
+    private static List<String> brokenAfterRestarts(
+            Supplier<ForwardingStorage> storages, UnaryOperator<RecoveredState> recovery) {
+        return FailingChecks.among(StorageContract.checks(initial -> {
+            ForwardingStorage storage = storages.get();
+            return new MemoryBench(
+                    () -> new StorageContract.Opened(recovery.apply(storage.inner.recover(initial)), storage));
+        }));
+    }
+
+    @Test
+    void the_loss_of_any_component_of_a_write_is_reported() {
+        assertThat(brokenAfterRestarts(ForwardingStorage::new, state -> state)).isEmpty();
+        assertThat(LostComponents.of(Ready.Persist.class))
+                // The snapshot itself has these, so a storage need not keep them twice.
+                .filteredOn(path -> !path.startsWith("Persist.install."))
+                .filteredOn(path -> brokenAfterRestarts(
+                                () -> new ForwardingStorage() {
+                                    @Override
+                                    public void persist(Ready.Persist persist) {
+                                        super.persist(LostComponents.without(path, persist));
+                                    }
+                                },
+                                state -> state)
+                        .isEmpty())
+                .isEmpty();
+    }
+
+    @Test
+    void the_loss_of_any_component_of_the_recovered_state_is_reported() {
+        assertThat(LostComponents.of(RecoveredState.class))
+                // The tail is only a cache.
+                .filteredOn(path -> !path.equals("RecoveredState.tail"))
+                .filteredOn(path -> brokenAfterRestarts(
+                                ForwardingStorage::new, state -> LostComponents.without(path, state))
+                        .isEmpty())
+                .isEmpty();
+    }
+
+    @Test
+    void each_broken_rule_about_snapshots_is_reported() {
+        assertThat(broken(() -> new ForwardingStorage() {
+                    private final Set<SnapshotMeta> known = new HashSet<>();
+
+                    @Override
+                    public void save(SnapshotMeta snapshot, Snapshot content) {
+                        super.save(
+                                snapshot,
+                                known.add(snapshot)
+                                        ? content
+                                        : out -> open(snapshot).transferTo(out));
+                    }
+                }))
+                .contains("a snapshot that is saved again replaces its copy");
+        assertThat(brokenAfterRestarts(
+                        () -> new ForwardingStorage() {
+                            @Override
+                            public void save(SnapshotMeta snapshot, Snapshot content) {
+                                super.save(snapshot, out -> {
+                                    try {
+                                        content.writeTo(out);
+                                    } catch (IOException swallowed) {
+                                        out.flush();
+                                    }
+                                });
+                            }
+                        },
+                        state -> state))
+                .containsExactly("a snapshot that cannot be written is reported, and the last one stays");
+        assertThat(brokenAfterRestarts(
+                        () -> new ForwardingStorage() {
+                            @Override
+                            public void persist(Ready.Persist persist) {
+                                super.persist(persist);
+                                // After a read of its own, the storage takes the snapshot for opened.
+                                persist.install()
+                                        .ifPresent(snapshot -> MachineCalls.run(
+                                                "open", () -> open(snapshot).close()));
+                            }
+                        },
+                        state -> state))
+                .containsExactly("an installed snapshot stays until it was opened");
+        assertThat(brokenAfterRestarts(
+                        () -> new ForwardingStorage() {
+                            @Override
+                            public void compact(long index) {
+                                super.compact(index + 1);
+                            }
+                        },
+                        state -> state))
+                .contains("entries stay until they may be deleted");
+    }
+
     @Test
     void loads_that_do_not_heed_their_bounds_are_reported() {
         assertThat(broken(() -> new ForwardingStorage() {
@@ -169,7 +264,7 @@ class StorageContractTest {
         assertThatThrownBy(check::run)
                 .isInstanceOf(SimulationException.class)
                 .hasMessage("a term and a vote need no entry to be kept: term and vote: it is"
-                        + " HardState[term=0, votedFor=none], and must be HardState[term=7, votedFor=C]");
+                        + " HardState[term=0, votedFor=none], and must be HardState[term=7, votedFor=C]; see term");
     }
 
     @Test

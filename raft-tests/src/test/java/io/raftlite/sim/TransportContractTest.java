@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.raftlite.Message;
@@ -12,9 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -134,6 +137,77 @@ class TransportContractTest {
                     }
                 }))
                 .containsExactly("a message arrives as it was, and so does its answer: vote");
+    }
+
+    /** Returns a transport that does something else with each message before it is sent. */
+    private static Supplier<TransportContract.Bench> changing(UnaryOperator<Message> change) {
+        return () -> new SimBench() {
+            @Override
+            public Transport transport(NodeId node) {
+                return message -> super.transport(node).send(change.apply(message));
+            }
+        };
+    }
+
+    @Test
+    void the_loss_of_any_component_of_any_message_is_reported() {
+        List<String> components = Stream.of(Message.class.getPermittedSubclasses())
+                .flatMap(kind -> LostComponents.of(kind).stream())
+                .filter(path -> !path.contains("Response.envelope.handshake"))
+                .toList();
+
+        assertThat(components)
+                .contains("VoteResponse.granted", "InstallSnapshot.snapshot.configuration.members.incarnation");
+        assertThat(components)
+                .filteredOn(path -> broken(changing(message -> LostComponents.without(path, message)))
+                        .isEmpty())
+                .isEmpty();
+    }
+
+    @Test
+    void a_failure_names_the_component() {
+        ContractCheck first = TransportContract.checks(
+                        changing(message -> LostComponents.without("PreVoteRequest.envelope.handshake.logId", message)))
+                .get(0);
+
+        assertThatThrownBy(first::run)
+                .hasMessageContaining("it arrived with envelope.handshake.logId = 0 in place of 31");
+    }
+
+    @Test
+    void a_send_that_waits_for_a_stopped_node_is_reported() {
+        assertThat(broken(() -> new SimBench() {
+                    private boolean hasStoppedNode;
+
+                    @Override
+                    public void stop(NodeId node) {
+                        super.stop(node);
+                        hasStoppedNode = true;
+                    }
+
+                    @Override
+                    public Transport transport(NodeId node) {
+                        return message -> {
+                            // As a connection attempt with a timeout does.
+                            LockSupport.parkNanos(hasStoppedNode ? 15_000_000 : 0);
+                            super.transport(node).send(message);
+                        };
+                    }
+                }))
+                .containsExactly("a node that does not run keeps nobody waiting");
+    }
+
+    @Test
+    void a_transport_that_gives_a_message_to_every_node_is_reported() {
+        assertThat(broken(() -> new SimBench() {
+                    @Override
+                    public List<Message> received(NodeId node) {
+                        return nodes().stream()
+                                .flatMap(any -> super.received(any).stream())
+                                .toList();
+                    }
+                }))
+                .contains("a message comes to the one it is addressed to");
     }
 
     @Test

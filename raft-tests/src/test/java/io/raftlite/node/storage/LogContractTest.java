@@ -34,9 +34,7 @@ class LogContractTest {
 
     @TestFactory
     Stream<DynamicTest> the_log_on_a_disk_that_forgets_keeps_the_contract() {
-        return StorageContract.checks(
-                        initial -> new SimStorageBench(new SimulatedDataDirectory(NodeId.of("A"), initial)))
-                .stream()
+        return SimStorageBench.checks(initial -> new SimulatedDataDirectory(NodeId.of("A"), initial)).stream()
                 .map(check -> dynamicTest(check.name(), check::run));
     }
 
