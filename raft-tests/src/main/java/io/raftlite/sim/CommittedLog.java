@@ -64,6 +64,15 @@ final class CommittedLog {
         return index <= lastIndex() && (!isComparable || stateAt(index) == state(other));
     }
 
+    /** Returns how a result differs from the one at an index, after a semicolon. */
+    String compare(long index, ByteBuffer other) {
+        return result(index)
+                .map(own -> "; it is "
+                        + MachineInvariants.formatResults(
+                                machine, MachineHarness.bytes(other), MachineHarness.bytes(own), " and not "))
+                .orElse("");
+    }
+
     /** Returns a hash of a machine's state; always 0 if snapshots may differ. */
     private int state(StateMachine machine) {
         if (snapshotsMayDiffer) {

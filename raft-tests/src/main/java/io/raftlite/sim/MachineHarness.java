@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Drives a state machine under test with byte arrays, and turns each breach of its contract into a readable violation.
@@ -34,6 +35,15 @@ final class MachineHarness {
 
         long index() {
             return index;
+        }
+
+        byte[] command() {
+            return command.clone();
+        }
+
+        /** Returns the next entry, at this time or a later one. */
+        Step then(long earliestMillis, byte[] next) {
+            return new Step(index + 1, Math.max(timeMillis, earliestMillis), next, machine);
         }
 
         @Override
@@ -120,7 +130,8 @@ final class MachineHarness {
         Optional<ScheduledCommand<ByteBuffer>> timer = timer();
         SafetyChecker.require(
                 timer.equals(expected),
-                () -> rule + "their timers, which are " + describe(timer) + " and " + describe(expected));
+                () -> rule + "their timers, which are " + describe(timer) + " and " + describe(expected)
+                        + " (if the timer follows from the state, look in apply for a clock, or for a set or map without an order)");
     }
 
     Snapshot capture() {
@@ -174,6 +185,26 @@ final class MachineHarness {
         return equal < MAX_SHOWN / 2
                 ? text(bytes)
                 : "(" + equal + " equal bytes) " + text(Arrays.copyOfRange(bytes, equal, bytes.length));
+    }
+
+    /** @param rule ends with what the results are of */
+    void requireEqualResults(byte[] one, byte[] other, Supplier<String> rule) {
+        SafetyChecker.require(
+                Arrays.equals(one, other), () -> rule.get() + ", which are " + describeResults(one, other, " and "));
+    }
+
+    String describeResults(byte[] one, byte[] other, String conjunction) {
+        return MachineInvariants.formatResults(machine, one, other, conjunction);
+    }
+
+    /** Returns where two snapshots differ, after a colon; empty if that cannot be told. */
+    String difference(byte[] snapshot, byte[] other) {
+        return MachineInvariants.formatStates(machine, snapshot, other);
+    }
+
+    /** Returns a query as readable text. The user's format is only for commands. */
+    String describeQuery(byte[] query) {
+        return MachineInvariants.formatQuery(machine, query);
     }
 
     /** Returns a command as readable text. */

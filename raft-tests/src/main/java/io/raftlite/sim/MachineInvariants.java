@@ -5,6 +5,7 @@ import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -67,6 +68,55 @@ final class MachineInvariants {
     private static StateMachine unwrap(StateMachine machine) {
         StateMachine inner = machine instanceof AutoCommitMachine model ? model.database() : machine;
         return inner instanceof CheckedDatabase database ? database.checked : inner;
+    }
+
+    private static Optional<TypedMachine<?, ?, ?>> typed(StateMachine machine) {
+        StateMachine inner = unwrap(machine) instanceof Checked checked ? checked.machine : machine;
+        return inner instanceof TypedMachine<?, ?, ?> typed ? Optional.of(typed) : Optional.empty();
+    }
+
+    static String formatQuery(StateMachine machine, byte[] query) {
+        return typed(machine)
+                .map(typed -> format(typed, ByteBuffer.wrap(query)))
+                .orElseGet(() -> MachineHarness.text(query));
+    }
+
+    /** Returns two different results as readable text, with the first field that differs if they are typed. */
+    static String formatResults(StateMachine machine, byte[] one, byte[] other, String conjunction) {
+        try {
+            Optional<TypedMachine<?, ?, ?>> typed = typed(machine);
+            if (typed.isPresent()) {
+                Object first = typed.get().results().decode(ByteBuffer.wrap(one));
+                Object second = typed.get().results().decode(ByteBuffer.wrap(other));
+                return FieldDifference.show(first)
+                        + conjunction
+                        + FieldDifference.show(second)
+                        + FieldDifference.between(first, second)
+                                .filter(field -> !field.path().isEmpty())
+                                .map(field -> "; " + field)
+                                .orElse("");
+            }
+        } catch (RuntimeException unreadable) {
+            // A query that throws has the name of its exception for a result.
+        }
+        return MachineHarness.text(one, other) + conjunction + MachineHarness.text(other, one);
+    }
+
+    /** Returns the first field in which two snapshots of a typed machine differ, after a colon; empty for other machines. */
+    static String formatStates(StateMachine machine, byte[] one, byte[] other) {
+        try {
+            Optional<TypedMachine<?, ?, ?>> typed = typed(machine);
+            if (typed.isPresent()) {
+                return FieldDifference.between(
+                                typed.get().decodeSnapshot(new ByteArrayInputStream(one)),
+                                typed.get().decodeSnapshot(new ByteArrayInputStream(other)))
+                        .map(field -> ": " + field)
+                        .orElse("");
+            }
+        } catch (IOException | RuntimeException unreadable) {
+            // The rules about restore report that.
+        }
+        return "";
     }
 
     /** Returns a command as readable text: in the user's format, as a typed value, or as raw bytes. */

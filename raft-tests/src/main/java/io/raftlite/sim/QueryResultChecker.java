@@ -40,11 +40,12 @@ final class QueryResultChecker {
             }
             for (Seen one : seen.getOrDefault(index, List.of())) {
                 ByteBuffer result = repeat(machine, one);
+                long at = index;
                 SafetyChecker.require(
                         result.equals(one.result),
-                        "a query at index " + index + " was answered otherwise than the commands up to there say: "
-                                + MachineHarness.text(bytes(one.result), bytes(result)) + " and not "
-                                + MachineHarness.text(bytes(result), bytes(one.result)));
+                        () -> "a query at index " + at + " was answered otherwise than the commands up to there say: "
+                                + MachineInvariants.formatResults(
+                                        machine, bytes(one.result), bytes(result), " and not "));
             }
         }
     }

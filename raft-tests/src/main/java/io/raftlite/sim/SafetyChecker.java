@@ -333,7 +333,7 @@ final class SafetyChecker implements Observer {
         require(
                 committedLog.result(index).filter(result::equals).isPresent(),
                 () -> server.id() + "'s state machine returned a wrong result for the command at index " + index + ": "
-                        + committedLog.describe(index));
+                        + committedLog.describe(index) + committedLog.compare(index, result));
     }
 
     /** Checks that an acknowledged command is committed unchanged, and was applied. */

@@ -12,10 +12,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The rules of {@link StateMachineContract} for the commands of one seed.
@@ -28,6 +30,10 @@ final class StateMachineChecks {
     private static final int MANY = 120;
     private static final int PROBES = 10;
     private static final int SHOWN = 10;
+    private static final int BATCH = 200;
+    /** Two machines may agree by chance on the order of a small set. */
+    private static final int ATTEMPTS = 8;
+
     private static final int TRICKLE_BYTES = 3;
     private static final String HINT =
             " (it must not ask a clock, Random, UUID.randomUUID, the environment, or the order of a set or map without"
@@ -52,15 +58,14 @@ final class StateMachineChecks {
     /** The log time of all queries: the end of the log, so that no command is later. */
     private long queryMillis;
 
-    /** The timer of the first machine after each command. */
-    private final List<Optional<ScheduledCommand<ByteBuffer>>> timers = new ArrayList<>();
-
     /** The results and the final state of the first machine, before any other rule was checked. */
-    private Observed observed = new Observed(List.of(), ByteBuffer.allocate(0));
+    private Observed observed = new Observed(List.of(), ByteBuffer.allocate(0), List.of());
 
     private WallClockWaiter wallClock = new WallClockWaiter();
 
-    private record Observed(List<byte[]> results, ByteBuffer state) {}
+    /** @param timers the timer after each command */
+    private record Observed(
+            List<byte[]> results, ByteBuffer state, List<Optional<ScheduledCommand<ByteBuffer>>> timers) {}
 
     StateMachineChecks(
             Supplier<? extends StateMachine> factory,
@@ -93,11 +98,19 @@ final class StateMachineChecks {
         }
     }
 
-    /** Checks every rule, and returns how many commands were applied to each machine. */
+    /**
+     * Checks every rule, and returns how many commands were applied to each machine. A machine that depends on the clock or on chance
+     * may break any rule, so determinism is checked again after a failure, and reported instead.
+     */
     int run() {
         try {
-            check(List.of(
-                    this::newMachinesAreEqual, this::buildLog, this::newMachinesAreEmpty, this::applyIsDeterministic));
+            check(List.of(this::newMachinesAreEqual));
+            try {
+                check(List.of(this::buildLog));
+            } catch (SimulationException broken) {
+                blameChance(broken);
+            }
+            check(List.of(this::newMachinesAreEmpty, this::applyIsDeterministic));
             checkOtherRules();
             return steps.size();
         } catch (SimulationException broken) {
@@ -105,10 +118,22 @@ final class StateMachineChecks {
         }
     }
 
-    /**
-     * Checks the other rules. A machine that depends on the clock or on chance may break any of them, so determinism is
-     * checked again after a failure, and reported instead.
-     */
+    /** Throws that {@code apply} is not deterministic if the log so far shows that, and otherwise the failure. */
+    private void blameChance(SimulationException broken) {
+        try {
+            check(List.of(this::applyIsDeterministic));
+            check(Collections.nCopies(ATTEMPTS, this::applyAgain));
+        } catch (SimulationException other) {
+            throw other.getCause() instanceof NotDeterministic ? other : broken;
+        }
+        throw broken;
+    }
+
+    /** Marks the failures of the rule about determinism. */
+    private static final class NotDeterministic extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
     private void checkOtherRules() {
         try {
             check(List.of(this::timerIsPure, this::applyKeepsNoBuffer, this::validateIsPure, this::queryIsPure));
@@ -117,8 +142,7 @@ final class StateMachineChecks {
                             ? new DatabaseChecks(factory, resources, steps, queryBytes, queryMillis, random).rules()
                             : List.of(this::snapshotIsAPointInTime, this::restoreReplacesAll));
         } catch (SimulationException broken) {
-            check(List.of(this::applyAgain));
-            throw broken;
+            blameChance(broken);
         }
     }
 
@@ -141,6 +165,40 @@ final class StateMachineChecks {
         }
     }
 
+    /**
+     * Checks that many equal deadlines do not look like a timer that is stuck. The commands of a batch have one log time, which
+     * random commands almost never have.
+     */
+    void checkEqualDeadlines() {
+        try {
+            check(List.of(this::timersKeepUp));
+        } catch (SimulationException broken) {
+            throw new SimulationException(failureMessage(String.valueOf(broken.getMessage())), broken);
+        }
+    }
+
+    private void timersKeepUp() {
+        int first = 0;
+        while (first < steps.size() && observed.timers.get(first).isEmpty()) {
+            first++;
+        }
+        if (first < steps.size()) {
+            Step last = steps.get(first);
+            List<Step> start = steps.subList(0, first + 1);
+            TimerChecker.requireNoThrottling(plain(start), last, Collections.nCopies(BATCH, last.command()));
+            // Equal commands may replace each other's deadline.
+            MachineHarness machine = plain(start);
+            Lots others = new Lots(seed, "equal deadlines");
+            TimerChecker.requireNoThrottling(
+                    machine,
+                    last,
+                    Stream.generate(() -> bytes(commands.next(others, List.of())))
+                            .limit(2L * BATCH)
+                            .filter(machine::accepts)
+                            .toList());
+        }
+    }
+
     /** Returns a hash of all results and of the final state. */
     long hash() {
         long hash = seed;
@@ -148,7 +206,7 @@ final class StateMachineChecks {
             hash = Lots.with(hash, Arrays.hashCode(result));
         }
         for (ScheduledCommand<ByteBuffer> timer :
-                timers.stream().flatMap(Optional::stream).toList()) {
+                observed.timers.stream().flatMap(Optional::stream).toList()) {
             hash = Lots.with(Lots.with(hash, timer.deadlineMillis()), Arrays.hashCode(bytes(timer.command())));
         }
         return Lots.with(hash, Arrays.hashCode(bytes(observed.state)));
@@ -240,42 +298,62 @@ final class StateMachineChecks {
 
     private Observed observe(MachineHarness machine) {
         List<byte[]> results = new ArrayList<>();
-        for (int i = 0; i < steps.size(); i++) {
-            results.add(machine.apply(steps.get(i)));
-            if (i == timers.size()) {
-                timers.add(machine.timer());
-            } else {
-                machine.requireTimer(
-                        timers.get(i),
-                        "timers are deterministic: two machines that were given the same commands differ in ");
-            }
+        List<Optional<ScheduledCommand<ByteBuffer>>> timers = new ArrayList<>();
+        for (Step step : steps) {
+            results.add(machine.apply(step));
+            timers.add(machine.timer());
         }
         queryBytes.forEach(queryInput -> results.add(machine.query(queryMillis, queryInput)));
-        return new Observed(results, ByteBuffer.wrap(snapshotsMayDiffer ? new byte[0] : machine.state()));
+        return new Observed(results, ByteBuffer.wrap(snapshotsMayDiffer ? new byte[0] : machine.state()), timers);
     }
 
     private void applyAgain() {
-        String rule = "apply is deterministic: two machines that were given the same commands differ in ";
-        Observed again = observe(plain());
-        for (int i = 0; i < observed.results.size(); i++) {
-            String asked = i < steps.size()
-                    ? steps.get(i).toString()
-                    : "the query " + MachineHarness.text(queryBytes.get(i - steps.size()));
-            requireEqual(observed.results.get(i), again.results.get(i), rule + "their answers to " + asked + HINT);
+        MachineHarness machine = plain();
+        Observed again = observe(machine);
+        try {
+            requireSame(machine, again);
+        } catch (SimulationException differs) {
+            throw new SimulationException(differs.getMessage() + HINT, new NotDeterministic());
         }
-        SafetyChecker.require(observed.state.equals(again.state), rule + states() + HINT);
+    }
+
+    /** Compares the timers last: they follow from the state, so a difference there is rarely their fault. */
+    private void requireSame(MachineHarness machine, Observed again) {
+        String rule = "two machines that were given the same commands differ in ";
+        for (int i = 0; i < observed.results.size(); i++) {
+            int at = i;
+            machine.requireEqualResults(
+                    observed.results.get(i),
+                    again.results.get(i),
+                    () -> "apply is deterministic: " + rule + "their answers to "
+                            + (at < steps.size()
+                                    ? steps.get(at)
+                                    : "the query " + machine.describeQuery(queryBytes.get(at - steps.size()))));
+        }
+        SafetyChecker.require(
+                observed.state.equals(again.state),
+                () -> "apply is deterministic: " + rule + states()
+                        + machine.difference(bytes(observed.state), bytes(again.state)));
+        for (int i = 0; i < steps.size(); i++) {
+            Optional<ScheduledCommand<ByteBuffer>> first = observed.timers.get(i);
+            Optional<ScheduledCommand<ByteBuffer>> second = again.timers.get(i);
+            SafetyChecker.require(
+                    first.equals(second),
+                    () -> "timers are deterministic: " + rule + "their timers, which are " + machine.describe(first)
+                            + " and " + machine.describe(second));
+        }
     }
 
     /** Compares a machine with one that was not asked for its timer, as only the leader's is. */
     private void timerIsPure() {
-        if (timers.stream().allMatch(Optional::isEmpty)) {
+        if (observed.timers.stream().allMatch(Optional::isEmpty)) {
             return;
         }
         String rule = "scheduledCommand changes nothing: a machine that was asked and another differ in ";
         MachineHarness asked = plain();
         MachineHarness other = plain();
         for (Step step : steps) {
-            requireEqual(asked.apply(step), other.apply(step), rule + "their answers to " + step);
+            asked.requireEqualResults(asked.apply(step), other.apply(step), () -> rule + "their answers to " + step);
             var unused = asked.timer();
         }
         requireAlike(asked, other, List.of(), rule);
@@ -321,9 +399,8 @@ final class StateMachineChecks {
                 byte[] again = asked.query(queryMillis, queryInput);
                 SafetyChecker.require(
                         Arrays.equals(result, again),
-                        "query changes nothing: " + MachineHarness.text(queryInput) + " is answered by "
-                                + MachineHarness.text(result, again) + ", and then by "
-                                + MachineHarness.text(again, result));
+                        () -> "query changes nothing: " + asked.describeQuery(queryInput) + " is answered by "
+                                + asked.describeResults(result, again, ", and then by "));
             }
         }
         requireAlike(asked, plain(steps), List.of(), "query changes nothing: a machine that was asked differs in ");
@@ -414,21 +491,24 @@ final class StateMachineChecks {
     private void requireAlike(MachineHarness one, MachineHarness other, List<Step> following, String rule) {
         requireEqualStates(one, other, rule);
         for (Step step : following) {
-            requireEqual(one.apply(step), other.apply(step), rule + "their answers to " + step);
+            one.requireEqualResults(one.apply(step), other.apply(step), () -> rule + "their answers to " + step);
             one.requireTimer(other.timer(), rule);
         }
         for (byte[] queryInput : queryBytes) {
-            String query = MachineHarness.text(queryInput);
-            requireEqual(
+            one.requireEqualResults(
                     one.query(queryMillis, queryInput),
                     other.query(queryMillis, queryInput),
-                    rule + "their answers to the query " + query);
+                    () -> rule + "their answers to the query " + one.describeQuery(queryInput));
         }
         requireEqualStates(one, other, rule);
     }
 
     private void requireEqualStates(MachineHarness one, MachineHarness other, String rule) {
-        SafetyChecker.require(snapshotsMayDiffer || Arrays.equals(one.state(), other.state()), rule + states());
+        if (!snapshotsMayDiffer) {
+            byte[] first = one.state();
+            byte[] second = other.state();
+            SafetyChecker.require(Arrays.equals(first, second), () -> rule + states() + one.difference(first, second));
+        }
         one.requireTimer(other.timer(), rule);
     }
 
@@ -438,12 +518,5 @@ final class StateMachineChecks {
 
     private String method() {
         return isDurable ? "digest" : "snapshot";
-    }
-
-    private static void requireEqual(byte[] result, byte[] otherResult, String rule) {
-        SafetyChecker.require(
-                Arrays.equals(result, otherResult),
-                rule + ", which are " + MachineHarness.text(result, otherResult) + " and "
-                        + MachineHarness.text(otherResult, result));
     }
 }

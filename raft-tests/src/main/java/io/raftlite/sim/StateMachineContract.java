@@ -39,7 +39,8 @@ import java.util.function.Supplier;
  * </ul>
  *
  * <p>{@linkplain StateMachine#scheduledCommand Timers} fire, and the log time skips ahead to their deadlines. A timer must depend only
- * on the state, also after a restore. Its command must be valid, and must remove its deadline.
+ * on the state, also after a restore. Its command must be valid, and must remove its deadline. Many equal deadlines
+ * must not make a leader slow it down.
  *
  * <p>A {@link DurableStateMachine} runs in temporary directories, and is compared by its digest. Instead of the last
  * two rules, it has these:
@@ -207,6 +208,7 @@ public final class StateMachineContract {
         }
         SafetyChecker.require(applied > 0, "validate refuses every command that was drawn, so that nothing was tried");
         repeated.forEach(StateMachineChecks::repeatLater);
+        repeated.forEach(StateMachineChecks::checkEqualDeadlines);
         return hash;
     }
 }

@@ -4,6 +4,7 @@ import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -100,6 +101,37 @@ final class TimerChecker {
                 () -> "the invariant '" + broken.orElseThrow() + "' does not hold at the log time " + nowMillis
                         + " ms, after " + MachineInvariants.format(model, command) + " at " + appliedMillis
                         + " ms; the next timer is " + harness.describe(timer()));
+    }
+
+    /** Applies commands as one batch after {@code last}, and fires the timers as a leader would. */
+    static void requireNoThrottling(MachineHarness machine, MachineHarness.Step last, List<byte[]> batch) {
+        MachineHarness.Step step = last;
+        for (byte[] command : batch) {
+            step = step.then(0, command);
+            machine.apply(step);
+        }
+        Optional<ScheduledCommand<ByteBuffer>> before = Optional.empty();
+        // A periodic timer always has another deadline.
+        for (int fired = 0, repeats = 0; fired < batch.size(); fired++) {
+            Optional<ScheduledCommand<ByteBuffer>> next =
+                    machine.timer().filter(timer -> timer.deadlineMillis() <= 2 * HORIZON_MILLIS);
+            if (next.isEmpty()) {
+                return;
+            }
+            repeats = next.equals(before) ? repeats + 1 : 0;
+            SafetyChecker.require(
+                    repeats < MAX_REPEATS,
+                    () -> "a timer keeps up with equal deadlines: after a batch of " + batch.size()
+                            + " commands such as "
+                            + machine.describe(batch.get(0)) + ", " + machine.describe(next)
+                            + " is still the timer after it has fired "
+                            + MAX_REPEATS
+                            + " times. A leader then slows it to ten commands a second; let one command handle all that is due");
+            before = next;
+            step = step.then(
+                    next.get().deadlineMillis(), MachineHarness.bytes(next.get().command()));
+            machine.apply(step);
+        }
     }
 
     /** Checks the timer of a server's machine. An earlier version of the machine may have other timers, or none. */
