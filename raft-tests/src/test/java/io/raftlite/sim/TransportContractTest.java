@@ -140,7 +140,7 @@ class TransportContractTest {
     }
 
     /** Returns a transport that does something else with each message before it is sent. */
-    private static Supplier<TransportContract.Bench> changing(UnaryOperator<Message> change) {
+    static Supplier<TransportContract.Bench> changing(UnaryOperator<Message> change) {
         return () -> new SimBench() {
             @Override
             public Transport transport(NodeId node) {

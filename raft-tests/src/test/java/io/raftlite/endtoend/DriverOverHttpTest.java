@@ -1,0 +1,130 @@
+package io.raftlite.endtoend;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.RaftException;
+import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.http.HttpMemberTransport;
+import io.raftlite.node.storage.DiskStorage;
+import io.raftlite.ports.FreePorts;
+import io.raftlite.replica.Replica;
+import io.raftlite.typed.TypedMachine;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three members on {@link ReplicaDriver}, with our transport and our disk. */
+class DriverOverHttpTest {
+
+    private static final List<String> IDS = List.of("A", "B", "C");
+
+    static final class Last extends TypedMachine<String, Boolean, String> {
+
+        private String text = "";
+
+        @Override
+        protected Boolean apply(String command) {
+            text = command;
+            return true;
+        }
+
+        @Override
+        protected String state() {
+            return text;
+        }
+
+        @Override
+        protected void restore(String state) {
+            text = state;
+        }
+    }
+
+    @TempDir
+    Path directory;
+
+    private final ScheduledExecutorService pool = Executors.newScheduledThreadPool(8);
+    private final Map<String, URI> addresses = new TreeMap<>();
+    private final Map<String, ReplicaDriver> members = new TreeMap<>();
+    private final Map<String, Last> machines = new TreeMap<>();
+
+    private void start(String id, String data) {
+        IDS.forEach(
+                each -> addresses.computeIfAbsent(each, first -> URI.create("http://127.0.0.1:" + FreePorts.next())));
+        machines.put(id, new Last());
+        members.put(
+                id,
+                ReplicaDriver.builder(id, IDS, machines.get(id))
+                        .storage(DiskStorage.in(directory.resolve(data)))
+                        .transport(HttpMemberTransport.listening(addresses))
+                        .config(config -> config.snapshotBytes(100_000))
+                        .clock(System::nanoTime)
+                        .start(pool::schedule));
+    }
+
+    private void stop(String id) throws Exception {
+        members.remove(id).stop().get(1, MINUTES);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (String id : List.copyOf(members.keySet())) {
+            stop(id);
+        }
+        pool.shutdownNow();
+    }
+
+    private void write(String text) {
+        await().atMost(RunningProcess.LIMIT)
+                .ignoreExceptionsMatching(
+                        failure -> failure instanceof ExecutionException && failure.getCause() instanceof RaftException)
+                .until(() -> {
+                    ReplicaDriver leader =
+                            members.get(members.get("A").awaitLeader().get().value());
+                    return leader != null && leader.submit(new Last(), text).get();
+                });
+    }
+
+    @Test
+    void a_member_catches_up_by_a_snapshot_and_is_refused_with_another_disk() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        write("first");
+        await().atMost(RunningProcess.LIMIT).until(() -> members.get("A").status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
+        stop("C");
+        String large = "x".repeat(500_000);
+        write(large);
+        // A restart drops the entries that are kept for slow peers.
+        for (String id : List.of("A", "B")) {
+            await().atMost(RunningProcess.LIMIT)
+                    .until(() -> machines.get(id).text.equals(large));
+            members.get(id).call(Replica::takeSnapshot).get(1, MINUTES);
+        }
+        for (String id : List.of("A", "B")) {
+            stop(id);
+            start(id, id);
+        }
+
+        start("C", "C");
+        await().atMost(RunningProcess.LIMIT).ignoreExceptions().until(() -> members.get("C")
+                .read(() -> machines.get("C").text)
+                .get()
+                .equals(large));
+        assertThat(members.get("C").status().firstIndex()).isGreaterThan(1);
+
+        stop("C");
+        start("C", "another disk");
+        await().atMost(RunningProcess.LIMIT).until(() -> Files.exists(directory.resolve("another disk/wiped")));
+        assertThat(members.get("C").status().lastIndex()).isZero();
+    }
+}
