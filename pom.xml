@@ -556,6 +556,7 @@
                     <java>
                         <includes>
                             <include>src/*/java/**/*.java</include>
+                            <include>examples/*/src/*/java/**/*.java</include>
                         </includes>
                         <palantirJavaFormat>
                             <version>${palantir-java-format.version}</version>

@@ -58,6 +58,9 @@
                 <include>raft-*/README.md</include>
                 <include>raft-node/docs/**</include>
                 <include>raft-node/deploy/**</include>
+                <include>raft-node/examples/README.md</include>
+                <include>raft-node/examples/*/pom.xml</include>
+                <include>raft-node/examples/*/src/**</include>
                 <!-- Pages refer to these. -->
                 <include>raft-core/src/main/java/io/raftlite/package-info.java</include>
                 <include>raft-core/src/main/java/io/raftlite/replica/StateMachine.java</include>

@@ -1,0 +1,57 @@
+package notes;
+
+import io.raftlite.NodeId;
+import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.node.storage.DiskStorage;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** One of three members, A, B or C. It takes the commands "put NAME TEXT", "get NAME" and "count" from its input. */
+public class Main {
+
+    static final Map<NodeId, InetSocketAddress> ADDRESSES = Map.of(
+            NodeId.of("A"), new InetSocketAddress("127.0.0.1", 5000),
+            NodeId.of("B"), new InetSocketAddress("127.0.0.1", 5001),
+            NodeId.of("C"), new InetSocketAddress("127.0.0.1", 5002));
+
+    public static void main(String[] args) throws Exception {
+        String id = args[0];
+        Notes notes = new Notes();
+        ScheduledExecutorService pool = Executors.newScheduledThreadPool(5);
+        try (TcpSender sender = new TcpSender(ADDRESSES)) {
+            ReplicaDriver member = ReplicaDriver.builder(id, List.of("A", "B", "C"), notes)
+                    .storage(DiskStorage.in(Path.of("data", id)))
+                    .transport(sender, sender::openSnapshot)
+                    .clock(System::nanoTime)
+                    .start(pool::schedule);
+            new TcpReceiver(ADDRESSES.get(NodeId.of(id)), member::receive, member::openSnapshot);
+            member.stopped().whenComplete((done, failure) -> System.exit(failure == null ? 0 : 1));
+
+            System.out.println("the leader is " + member.awaitLeader().join());
+            for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
+                CompletableFuture<?> result =
+                        execute(member, notes, input.nextLine().split(" ", 3));
+                System.out.println(result.handle((value, failure) -> failure == null ? value : failure.getCause())
+                        .join());
+            }
+            member.stop().join();
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    static CompletableFuture<?> execute(ReplicaDriver member, Notes notes, String[] words) {
+        return switch (words[0] + "/" + words.length) {
+            case "put/3" -> member.submit(notes, new Notes.Put(words[1], words[2]));
+            case "get/2" -> member.read(() -> notes.texts.getOrDefault(words[1], "no such note"));
+            case "count/1" -> member.read(() -> notes.texts.size() + " notes");
+            default -> CompletableFuture.completedFuture("type put NAME TEXT, get NAME or count");
+        };
+    }
+}

@@ -1,0 +1,29 @@
+package notes;
+
+import io.raftlite.typed.TypedMachine;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The replicated state: texts by name. The result of a command is the number of notes. */
+public class Notes extends TypedMachine<Notes.Put, Integer, Map<String, String>> {
+
+    record Put(String name, String text) {}
+
+    Map<String, String> texts = new TreeMap<>();
+
+    @Override
+    protected Integer apply(Put command) {
+        texts.put(command.name(), command.text());
+        return texts.size();
+    }
+
+    @Override
+    protected Map<String, String> state() {
+        return new TreeMap<>(texts);
+    }
+
+    @Override
+    protected void restore(Map<String, String> state) {
+        texts = state;
+    }
+}

@@ -1,0 +1,79 @@
+package notes;
+
+import io.raftlite.EntryId;
+import io.raftlite.Message;
+import io.raftlite.wire.MessageCodec;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The other end of a {@link TcpSender}. It trusts whoever connects, so use it only on a private network. */
+public class TcpReceiver implements AutoCloseable {
+
+    public interface Snapshots {
+        InputStream open(EntryId snapshot) throws IOException;
+    }
+
+    private static final int MAX_CONNECTIONS = 64;
+    private static final int IDLE_MILLIS = 600_000;
+
+    private final ServerSocket server = new ServerSocket();
+    private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final Consumer<Message> messages;
+    private final Snapshots snapshots;
+
+    public TcpReceiver(InetSocketAddress address, Consumer<Message> messages, Snapshots snapshots) throws IOException {
+        this.messages = messages;
+        this.snapshots = snapshots;
+        server.setReuseAddress(true);
+        server.bind(address);
+        new Thread(this::acceptAll).start();
+    }
+
+    private void acceptAll() {
+        while (!server.isClosed()) {
+            try {
+                Socket socket = server.accept();
+                connections.add(socket);
+                new Thread(() -> serve(socket)).start();
+            } catch (IOException failure) {
+                // The server was closed, or this connection is gone.
+            }
+        }
+    }
+
+    private void serve(Socket socket) {
+        try (socket) {
+            socket.setSoTimeout(IDLE_MILLIS);
+            DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+            int purpose = connections.size() > MAX_CONNECTIONS ? -1 : in.read();
+            if (purpose == TcpSender.SNAPSHOT) {
+                try (InputStream snapshot = snapshots.open(new EntryId(in.readLong(), in.readLong()))) {
+                    snapshot.transferTo(socket.getOutputStream());
+                }
+            }
+            while (purpose == TcpSender.MESSAGES && !server.isClosed()) {
+                messages.accept(MessageCodec.read(in));
+            }
+        } catch (IOException ended) {
+            // The peer connects again, and notices a snapshot that was cut short.
+        } finally {
+            connections.remove(socket);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        for (Socket socket : connections) {
+            socket.close();
+        }
+    }
+}

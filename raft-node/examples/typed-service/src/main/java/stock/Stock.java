@@ -1,0 +1,40 @@
+package stock;
+
+import io.raftlite.typed.*;
+import java.util.*;
+
+public class Stock extends TypedMachine<Stock.Command, Boolean, Map<String, Integer>> {
+    sealed interface Command {}
+
+    record Put(String item, int count) implements Command {}
+
+    record Take(String item, int count) implements Command {}
+
+    private final Map<String, Integer> counts = new TreeMap<>();
+
+    protected Boolean apply(Command command) {
+        if (command instanceof Put put) {
+            counts.merge(put.item(), put.count(), Integer::sum);
+            return true;
+        }
+        Take take = (Take) command;
+        int left = counts.getOrDefault(take.item(), 0) - take.count();
+        if (left >= 0) {
+            counts.put(take.item(), left);
+        }
+        return left >= 0;
+    }
+
+    int count(String item) {
+        return counts.getOrDefault(item, 0);
+    }
+
+    protected Map<String, Integer> state() {
+        return new TreeMap<>(counts);
+    }
+
+    protected void restore(Map<String, Integer> state) {
+        counts.clear();
+        counts.putAll(state);
+    }
+}
