@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the documents' commands that build and install, as printed, in a clone of the last commit. Then builds projects
@@ -35,12 +37,12 @@ class InstallationTest {
         import java.io.*;
         import org.junit.jupiter.api.*;
 
-        class CounterTest {
+        class SumTest {
             @Test
             void three_replicas_apply_a_command() {
                 ByteArrayOutputStream printed = new ByteArrayOutputStream();
                 System.setOut(new PrintStream(printed, true));
-                Counter.main(new String[0]);
+                Sum.main(new String[0]);
                 Assertions.assertEquals("42", printed.toString().strip());
             }
         }
@@ -105,7 +107,8 @@ class InstallationTest {
 
     @Test
     void each_library_has_its_sources_and_its_javadoc() {
-        for (String library : List.of("raft-core", "raft-transport-http", "raft-node", "raft-client", "raft-tests")) {
+        for (String library :
+                List.of("raft-core", "raft-transport-http", "raft-storage", "raft-node", "raft-client", "raft-tests")) {
             assertThat(home.resolve("repository/io/raftlite").resolve(library))
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
                     .isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
@@ -121,7 +124,11 @@ class InstallationTest {
         assertThat(pom).contains("raft-core").doesNotContain("raft-node");
         Files.writeString(project.resolve("pom.xml"), pom);
         JavaPrograms.save(
-                Readme.read("raft-node/docs/replica.md").blocks("java").get(0), project.resolve("src/main/java"));
+                Readme.read()
+                        .section("Three members on the core alone")
+                        .blocks("java")
+                        .get(0),
+                project.resolve("src/main/java"));
         JavaPrograms.save(CORE_TEST, project.resolve("src/test/java"));
 
         assertThat(run(project, "mvn -B verify")).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
@@ -153,6 +160,15 @@ class InstallationTest {
                 }
             });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tcp-cluster", "typed-service", "job-queue"})
+    void a_copy_of_an_example_passes_its_tests(String example) throws Exception {
+        SystemCommand.run("cp", "-r", JavaPrograms.EXAMPLES.resolve(example) + "/.", project.toString());
+
+        assertThat(run(project, "mvn -B verify"))
+                .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0");
     }
 
     private static String pom() throws IOException {

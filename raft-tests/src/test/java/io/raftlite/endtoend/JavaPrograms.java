@@ -15,6 +15,8 @@ import javax.tools.ToolProvider;
 
 /** Java programs that a document shows, compiled into a directory, against the classes of this build. */
 final class JavaPrograms {
+    static final Path EXAMPLES = Jars.root().resolve("raft-node/examples");
+
     private static final Pattern CLASS = Pattern.compile("^(?:public )?class (\\w+)", Pattern.MULTILINE);
 
     private final Path directory;
@@ -34,6 +36,17 @@ final class JavaPrograms {
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
                 .isZero();
         return programs;
+    }
+
+    /** Compiles the programs of an example project, with other ports. */
+    static JavaPrograms compileExample(String project, List<Integer> ports, Path directory) throws IOException {
+        List<String> sources = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(EXAMPLES.resolve(project).resolve("src/main/java"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                sources.add(Readme.onPorts(Files.readString(file), ports));
+            }
+        }
+        return compile(sources, directory);
     }
 
     /** Saves a source in the file that its class requires. */

@@ -38,8 +38,7 @@ class JobQueueGuideTest {
     @BeforeEach
     void start() throws Exception {
         List<Integer> ports = FreePorts.find(MEMBERS.size());
-        programs = JavaPrograms.compile(
-                Readme.read("raft-node/docs/timers.md").onPorts(ports).blocks("java"), directory);
+        programs = JavaPrograms.compileExample("job-queue", ports, directory);
         client = RaftClient.builder()
                 .endpoints(ports.stream()
                         .map(port -> URI.create("http://localhost:" + port))
@@ -84,14 +83,14 @@ class JobQueueGuideTest {
     }
 
     private void startWorkers() {
-        MEMBERS.forEach(id -> workers.put(id, programs.run("Worker", id)));
+        MEMBERS.forEach(id -> workers.put(id, programs.run("jobs.Worker", id)));
         await().atMost(RunningProcess.LIMIT)
                 .ignoreExceptions()
                 .until(() -> client.admin().checkData().compared() == MEMBERS.size());
     }
 
     private void put(String job, int delayMillis) throws InterruptedException {
-        try (RunningProcess producer = programs.run("Producer", job, String.valueOf(delayMillis))) {
+        try (RunningProcess producer = programs.run("jobs.Producer", job, String.valueOf(delayMillis))) {
             assertThat(producer.awaitExit(RunningProcess.LIMIT))
                     .as(producer::text)
                     .isZero();
@@ -107,10 +106,9 @@ class JobQueueGuideTest {
         List<String> changes = new ArrayList<>();
         try (Stream<Path> files = Files.list(directory.resolve("published"))) {
             for (Path file : files.sorted().toList()) {
-                String[] change = Files.readString(file).strip().split(" ", 2);
-                if (change[1].equals(job)) {
-                    changes.add(change[0]);
-                }
+                Files.readAllLines(file).stream()
+                        .filter(change -> change.endsWith(" " + job))
+                        .forEach(change -> changes.add(change.split(" ", 2)[0]));
             }
         }
         return String.join(" ", changes);

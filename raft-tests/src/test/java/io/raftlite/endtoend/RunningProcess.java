@@ -158,4 +158,10 @@ public final class RunningProcess implements AutoCloseable {
     public void close() {
         process.destroyForcibly().onExit().join();
     }
+
+    /** Writes a line to the input of the process. */
+    void type(String line) throws IOException {
+        process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        process.getOutputStream().flush();
+    }
 }
