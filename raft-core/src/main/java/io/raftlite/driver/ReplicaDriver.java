@@ -2,6 +2,7 @@ package io.raftlite.driver;
 
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
+import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -12,6 +13,7 @@ import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
+import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
@@ -22,6 +24,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -52,6 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the leader takes commands; any other member fails them with {@link RaftException.NotLeader}, which names the leader. Every
  * member serves reads. A request ends with a result or a {@link RaftException} within {@link RaftConfig#requestTimeout}.
+ * Callbacks of futures run on the scheduler. Each one that blocks takes a thread from the protocol.
  */
 public final class ReplicaDriver {
 
@@ -89,15 +93,18 @@ public final class ReplicaDriver {
         long originNanos = given.nanoTime();
         Clock clock = () -> given.nanoTime() - originNanos;
         LongSupplier wallMillis = Objects.requireNonNullElse(builder.wallMillis, () -> clock.nanoTime() / 1_000_000);
-        this.loop = new Loop(scheduler, clock, wallMillis);
-        this.completer = loop.serial();
-        this.initial = builder.initial();
         RaftConfig.Builder settings = builder.settings();
+        this.loop = new Loop(
+                scheduler, clock, wallMillis, settings.build().electionTimeout().dividedBy(2));
+        // Not one after the other: a callback may wait for a later future.
+        this.completer = loop::soon;
+        this.initial = builder.initial();
         this.storage = builder.openStorage(settings.build(), loop.serial());
         // The seed must differ at each start, or a late response to the last process could match a request of this one.
         this.config = settings.incarnation(storage.incarnation())
                 .seed(storage.incarnation() ^ originNanos)
                 .joined(builder.joins)
+                .sleeps(false)
                 .build();
         this.isWiped = storage.isWiped();
         this.founding = new FoundingFilter(config, initial, clock);
@@ -121,13 +128,17 @@ public final class ReplicaDriver {
         loop.resources.add(storage);
         MemberTransport transport = network.open(this);
         loop.resources.add(0, transport);
-        loop.follower = transport::follow;
+        Transport messages = message -> send(transport, message);
+        loop.follower = now -> {
+            transport.follow(now);
+            founding.announce(now, messages);
+        };
         SnapshotDownloads downloads = new SnapshotDownloads(config.name(), transport, storage, loop, loop.serial());
         loop.resources.add(0, downloads::cancel);
         Replica replica = new Replica(
                 config,
                 storage.recovered(),
-                message -> send(transport, message),
+                messages,
                 loop.clock,
                 storage.log(),
                 downloads,
@@ -172,7 +183,7 @@ public final class ReplicaDriver {
             calledWiped(message.envelope().from());
         }
         Status now = status;
-        if ((now != null && now.lastIndex() > 0) || founding.passes(message)) {
+        if (founding.passes(message, now == null || now.lastIndex() == 0)) {
             loop.receive(message);
         }
     }
@@ -182,7 +193,7 @@ public final class ReplicaDriver {
         report(replica -> replica.disconnected(peer));
     }
 
-    /** Passes any other event of a transport to the replica, such as {@link Replica#timedOut}. */
+    /** Passes any other event of a transport to the replica, such as {@link Replica#timedOut}. An exception halts the member. */
     public void report(Consumer<Replica> event) {
         loop.call(event);
     }
@@ -230,10 +241,23 @@ public final class ReplicaDriver {
 
     /**
      * Submits a command, whose bytes must not change until it is complete. If it fails with {@link RaftException.OutcomeUnknown},
-     * a retry may apply it twice; {@link #call} takes commands with an idempotency key.
+     * a retry may apply it twice.
      */
     public CompletableFuture<Applied> submit(ByteBuffer command) {
-        return call((replica, result) -> replica.submit(command, result));
+        return submit(command, new Origin.Anonymous());
+    }
+
+    /** Submits a command that is applied once, however often it is submitted with this {@link Origin.Keyed idempotency key}. */
+    public CompletableFuture<Applied> submit(ByteBuffer command, Origin origin) {
+        Objects.requireNonNull(command, "command");
+        Objects.requireNonNull(origin, "origin");
+        return call((replica, result) -> replica.submit(command, origin, result));
+    }
+
+    /** Changes the members; completes when the change is committed. Only the leader takes it. */
+    public CompletableFuture<Applied> change(ConfigurationChange change) {
+        Objects.requireNonNull(change, "change");
+        return call((replica, result) -> replica.change(change, result));
     }
 
     /** Submits a typed command; {@code codecs} is any machine of this member's type. */
@@ -255,9 +279,9 @@ public final class ReplicaDriver {
     }
 
     /**
-     * Makes any other request of the {@link Replica}: {@code call((replica, result) -> replica.change(change, result))}.
+     * Makes any other request of the {@link Replica}: {@code call(Replica::takeSnapshot)}.
      *
-     * @param request runs in a step, must not block, and must not keep the replica
+     * @param request runs in a step, must not block, and must not keep the replica. Its exception fails the future
      */
     public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> request) {
         CompletableFuture<Applied> result = new CompletableFuture<>();
@@ -267,7 +291,9 @@ public final class ReplicaDriver {
                         request.accept(replica, result);
                     } catch (RuntimeException broken) {
                         completer.execute(() -> result.completeExceptionally(broken));
-                        throw broken;
+                        if (replica.isBroken()) {
+                            throw broken;
+                        }
                     }
                 },
                 refusal -> completer.execute(() -> result.completeExceptionally(refusal)));
@@ -308,8 +334,8 @@ public final class ReplicaDriver {
         private NodeId knownLeader = NodeId.NONE;
         private @Nullable Throwable failure;
 
-        Loop(Scheduler scheduler, Clock clock, LongSupplier wallMillis) {
-            super(scheduler, clock, wallMillis);
+        Loop(Scheduler scheduler, Clock clock, LongSupplier wallMillis, Duration maxDelay) {
+            super(scheduler, clock, wallMillis, maxDelay);
             this.clock = clock;
         }
 
@@ -336,12 +362,11 @@ public final class ReplicaDriver {
             logger.error("{} [STATE] the member halts: {}", config.name(), cause.toString(), cause);
         }
 
-        /** Not on the completer, where a callback may wait for {@link #stopped}. */
         @Override
         protected void ended() {
-            serial().execute(() -> {
+            completer.execute(() -> {
                 close();
-                leader.completeExceptionally(refusal(failure));
+                completer.execute(() -> leader.completeExceptionally(refusal(failure)));
                 var unused = failure == null ? stopped.complete(null) : stopped.completeExceptionally(failure);
             });
         }
@@ -446,7 +471,7 @@ public final class ReplicaDriver {
             return this;
         }
 
-        /** Changes timeouts and limits. The driver sets the incarnation, the seed and {@code joined} itself. */
+        /** Changes timeouts and limits. The driver sets the incarnation, the seed and {@code joined} itself, and never quiesces. */
         public Builder config(UnaryOperator<RaftConfig.Builder> change) {
             config = change;
             return this;

@@ -153,6 +153,11 @@ public abstract class ReplicaLoop implements Executor {
         }
     }
 
+    /** Returns whether the loop has started, and has not begun to stop. */
+    boolean isRunning() {
+        return replica != null && !stopping;
+    }
+
     private Replica replica() {
         return Objects.requireNonNull(replica, "call start(replica) first");
     }

@@ -2,6 +2,7 @@ package io.raftlite.driver;
 
 import io.raftlite.Clock;
 import io.raftlite.RaftException;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -10,10 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** A loop whose steps are tasks of a {@link Scheduler}. Thread-safe. */
 abstract class ScheduledLoop extends ReplicaLoop {
 
-    /** A scheduler cannot cancel a timer, so none is set for long. */
-    private static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final Scheduler scheduler;
+    private final long maxDelayNanos;
     private final Clock clock;
     private final LongSupplier wallMillis;
     private final Executor steps = new SerialTasks(this::soon, this::halt);
@@ -24,8 +23,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
     /** When the earliest timer fires. */
     private long timerNanos = NEVER;
 
-    ScheduledLoop(Scheduler scheduler, Clock clock, LongSupplier wallMillis) {
+    /** @param maxDelay the longest time without a step, until the loop has ended */
+    ScheduledLoop(Scheduler scheduler, Clock clock, LongSupplier wallMillis, Duration maxDelay) {
         super(clock);
+        this.maxDelayNanos = maxDelay.toNanos();
         this.scheduler = scheduler;
         this.clock = clock;
         this.wallMillis = wallMillis;
@@ -43,7 +44,7 @@ abstract class ScheduledLoop extends ReplicaLoop {
     }
 
     /** Without the scheduler, the caller runs what is left to do: the open futures must fail. */
-    private void soon(Runnable task) {
+    void soon(Runnable task) {
         if (!trySchedule(task, 0)) {
             task.run();
         }
@@ -87,10 +88,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
         }
         long deadlineNanos = step();
         long now = clock.nanoTime();
-        long dueNanos = Math.min(deadlineNanos, now + MAX_DELAY_NANOS);
+        long dueNanos = Math.min(deadlineNanos, now + maxDelayNanos);
         synchronized (state) {
             // Most steps postpone the deadline. The earlier timer stays then, and its step sets the next one.
-            if (deadlineNanos == NEVER || dueNanos >= timerNanos) {
+            if (!isRunning() || dueNanos >= timerNanos) {
                 return;
             }
             timerNanos = dueNanos;

@@ -8,6 +8,7 @@ package io.raftlite.replica;
  */
 final class ReentrancyGuard {
     private boolean isBusy;
+    private boolean hasFailed;
 
     void run(Runnable call) {
         if (isBusy) {
@@ -17,9 +18,17 @@ final class ReentrancyGuard {
         isBusy = true;
         try {
             call.run();
+        } catch (RuntimeException | Error failure) {
+            hasFailed = true;
+            throw failure;
         } finally {
             isBusy = false;
         }
+    }
+
+    /** Returns whether a call has thrown. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Runs work with the guard released, because an executor may run it at once, and the work may call the replica. */

@@ -715,6 +715,11 @@ public final class Replica {
         return Optional.ofNullable(halted);
     }
 
+    /** Returns whether an exception has come from the state of this replica, so that it must not be used again. */
+    public boolean isBroken() {
+        return calls.hasFailed();
+    }
+
     /** Ends every open request with {@link RaftException.NodeStopped}, and refuses new ones. */
     public void stop(String reason) {
         calls.run(() -> {

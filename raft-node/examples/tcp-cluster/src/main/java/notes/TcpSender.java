@@ -55,7 +55,7 @@ public class TcpSender implements Transport, AutoCloseable {
                     for (; ; message = queue.take()) {
                         socket.getOutputStream().write(MessageCodec.encode(message));
                     }
-                } catch (IOException lost) {
+                } catch (IOException | IllegalArgumentException lost) {
                     queue.clear();
                 }
             }

@@ -2,8 +2,11 @@ package io.raftlite.endtoend;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.http.HttpMemberTransport;
@@ -17,9 +20,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,12 +65,17 @@ class DriverOverHttpTest {
     private final Map<String, Last> machines = new TreeMap<>();
 
     private void start(String id, String data) {
+        start(id, data, builder -> builder);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks of a member report their own failures.
+    private void start(String id, String data, UnaryOperator<ReplicaDriver.Builder> change) {
         IDS.forEach(
                 each -> addresses.computeIfAbsent(each, first -> URI.create("http://127.0.0.1:" + FreePorts.next())));
         machines.put(id, new Last());
         members.put(
                 id,
-                ReplicaDriver.builder(id, IDS, machines.get(id))
+                change.apply(ReplicaDriver.builder(id, IDS, machines.get(id)))
                         .storage(DiskStorage.in(directory.resolve(data)))
                         .transport(HttpMemberTransport.listening(addresses))
                         .config(config -> config.snapshotBytes(100_000))
@@ -85,13 +96,17 @@ class DriverOverHttpTest {
     }
 
     private void write(String text) {
+        atLeader(leader -> leader.submit(new Last(), text));
+    }
+
+    private void atLeader(Function<ReplicaDriver, CompletableFuture<?>> request) {
         await().atMost(RunningProcess.LIMIT)
                 .ignoreExceptionsMatching(
                         failure -> failure instanceof ExecutionException && failure.getCause() instanceof RaftException)
                 .until(() -> {
                     ReplicaDriver leader =
                             members.get(members.get("A").awaitLeader().get().value());
-                    return leader != null && leader.submit(new Last(), text).get();
+                    return leader != null && request.apply(leader).get() != null;
                 });
     }
 
@@ -126,5 +141,51 @@ class DriverOverHttpTest {
         start("C", "another disk");
         await().atMost(RunningProcess.LIMIT).until(() -> Files.exists(directory.resolve("another disk/wiped")));
         assertThat(members.get("C").status().lastIndex()).isZero();
+    }
+
+    @Test
+    void a_founder_is_replaced_at_another_address_and_a_callback_may_wait() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        write("first");
+        stop("C");
+        change(new ConfigurationChange.Remove(NodeId.of("C")));
+        addresses.put("C", URI.create("http://127.0.0.1:" + FreePorts.next()));
+
+        start("C", "another disk", ReplicaDriver.Builder::join);
+        ReplicaDriver successor = members.get("C");
+        CompletableFuture<Boolean> hasWaited = successor
+                .awaitLeader()
+                .thenApply(leader ->
+                        successor.read(() -> 0).handle((read, failure) -> true).join());
+        change(new ConfigurationChange.Add(NodeId.of("C"), addresses.get("C").toString(), true));
+
+        assertThat(hasWaited.get(1, MINUTES)).isTrue();
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> successor.status().configuration().voters().size() == 3);
+    }
+
+    @Test
+    void a_second_process_on_a_copy_of_a_directory_halts() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        write("first");
+        stop("C");
+        SystemCommand.run(
+                "cp",
+                "-r",
+                directory.resolve("C").toString(),
+                directory.resolve("copy").toString());
+        start("C", "C");
+        members.put("the original", members.get("C"));
+        members.get("C").awaitLeader().get(1, MINUTES);
+        addresses.put("C", URI.create("http://127.0.0.1:" + FreePorts.next()));
+
+        start("C", "copy");
+
+        assertThatThrownBy(() -> members.remove("C").stopped().get(1, MINUTES))
+                .hasCauseInstanceOf(IllegalStateException.class);
+    }
+
+    private void change(ConfigurationChange.Step step) {
+        atLeader(leader -> leader.change(ConfigurationChange.of(step)));
     }
 }

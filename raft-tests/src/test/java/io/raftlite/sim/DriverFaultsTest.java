@@ -7,8 +7,10 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.replica.Origin;
 import io.raftlite.sim.DrivenCluster.Journal;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,10 +158,56 @@ class DriverFaultsTest {
     }
 
     private static void change(DrivenCluster cluster, ConfigurationChange.Step step) {
-        cluster.await(cluster.leader()
-                .orElseThrow()
-                .call((replica, result) -> replica.change(ConfigurationChange.of(step), result)));
+        cluster.await(cluster.leader().orElseThrow().change(ConfigurationChange.of(step)));
         cluster.run(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void a_member_that_never_campaigns_keeps_wiped_founders_from_a_second_log_although_its_first_messages_are_lost() {
+        forSeeds(10, seed -> {
+            DrivenCluster cluster = new DrivenCluster(seed);
+            List.of("A", "B").forEach(cluster::start);
+            cluster.start("C", builder -> builder.config(config -> config.priority(0)));
+            cluster.write(0);
+            cluster.run(Duration.ofSeconds(2));
+            cluster.isolated.add("C");
+            for (String id : List.of("A", "B")) {
+                cluster.wipe(id);
+                cluster.start(id);
+            }
+            cluster.run(Duration.ofSeconds(3));
+            cluster.isolated.clear();
+
+            assertThat(cluster.runUntil(
+                            Duration.ofSeconds(30), () -> cluster.leader().isPresent()))
+                    .isFalse();
+        });
+    }
+
+    @Test
+    void a_member_without_a_vote_keeps_wiped_founders_from_a_second_log() {
+        DrivenCluster cluster = founded(FIRST);
+        cluster.start("D", ReplicaDriver.Builder::join);
+        change(cluster, new ConfigurationChange.Add(NodeId.of("D"), "D", false));
+
+        DrivenCluster.FOUNDERS.forEach(cluster::wipe);
+        List.of("A", "B").forEach(cluster::start);
+
+        assertThat(cluster.runUntil(
+                        Duration.ofSeconds(30), () -> cluster.leader().isPresent()))
+                .isFalse();
+    }
+
+    @Test
+    void the_mistake_of_a_caller_fails_only_its_request() {
+        DrivenCluster cluster = founded(FIRST);
+        ReplicaDriver leader = cluster.leader().orElseThrow();
+
+        assertThatThrownBy(() -> cluster.await(leader.call((replica, result) ->
+                        replica.submit(ByteBuffer.allocate(0), new Origin.Keyed("x".repeat(300)), result))))
+                .hasCauseInstanceOf(IllegalArgumentException.class);
+
+        assertThat(cluster.await(leader.submit(CODECS, 1L))).isOne();
     }
 
     @Test

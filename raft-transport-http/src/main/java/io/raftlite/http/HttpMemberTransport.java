@@ -102,6 +102,11 @@ public final class HttpMemberTransport implements MemberTransport {
 
     private HttpHandler connect(ReplicaDriver member, URI own) {
         transport.addresses(own, Map.of());
+        var unused = transport
+                .copied()
+                .thenAccept(reason -> member.report(replica -> {
+                    throw new IllegalStateException(reason);
+                }));
         transport.onCalledWiped((peer, address) -> member.calledWiped(peer));
         SnapshotSource source =
                 (index, term) -> Optional.of(new StreamedSnapshot(member.openSnapshot(new EntryId(index, term))));
@@ -131,13 +136,12 @@ public final class HttpMemberTransport implements MemberTransport {
                 .handleRequest(exchange);
     }
 
-    /** A wrong address in the configuration must not halt every member, so it leads to one that cannot resolve. */
+    /** A founder has its id for an address. A wrong address must not halt every member, so it leads to one that cannot resolve. */
     private URI address(Member member) {
         try {
-            return Optional.ofNullable(addresses.get(member.id()))
-                    .orElseGet(() -> Peering.at(URI.create(member.address())).address());
+            return Peering.at(URI.create(member.address())).address();
         } catch (IllegalArgumentException noUrl) {
-            return URI.create("http://the-member-has-no-url.invalid:80");
+            return addresses.getOrDefault(member.id(), URI.create("http://the-member-has-no-url.invalid:80"));
         }
     }
 
