@@ -80,7 +80,8 @@ class LoadGeneratorTest {
             assertThat(counted).hasSize(1);
             assertThat(measured.micros().getTotalCount())
                     .isEqualTo(counted.get(0).micros().getTotalCount())
-                    .isLessThan(node.received("/submit").size());
+                    .isLessThanOrEqualTo(node.received("/submit").size()
+                            - warm.get(0).micros().getTotalCount());
         }
     }
 
