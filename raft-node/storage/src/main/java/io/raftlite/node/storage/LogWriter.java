@@ -77,7 +77,7 @@ final class LogWriter implements AutoCloseable {
     private volatile long nextFileCheckNanos = System.nanoTime();
     private long endPosition;
     private long writtenPosition;
-    private long durablePosition;
+    private volatile long durablePosition;
     /** The offset from which the current segment may lack records that are only in the shared log; 0 if it lacks none. */
     private long deferredOffset;
 
@@ -157,8 +157,12 @@ final class LogWriter implements AutoCloseable {
         addToIndex(persist);
         endPosition += size;
         if (current.offset(endPosition) > current.sizeBytes() / 2) {
-            spares.reserveAhead();
+            spares.reserveAhead(this::sizeBytes);
         }
+    }
+
+    private long sizeBytes() {
+        return segments.stream().mapToLong(Segment::sizeBytes).sum();
     }
 
     private void encode(Ready.Persist persist, long size) throws IOException {
@@ -199,7 +203,9 @@ final class LogWriter implements AutoCloseable {
         writeBack();
         SegmentHeader before = current.header();
         SegmentHeader header = new SegmentHeader(before.number() + 1, before.logId(), endPosition);
-        for (int deleted = 0; !tryRoll(spares.take(SegmentHeader.BYTES + recordBytes), header); deleted++) {
+        for (int deleted = 0;
+                !tryRoll(spares.take(SegmentHeader.BYTES + recordBytes, sizeBytes()), header);
+                deleted++) {
             if (deleted == SpareFiles.MAX_WAITING) {
                 throw new StorageException("another program keeps deleting the files wal-*.tmp; stop that program");
             }

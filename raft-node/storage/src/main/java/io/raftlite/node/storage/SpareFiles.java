@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,7 @@ final class SpareFiles implements AutoCloseable {
     private final Executor reserver;
     private final ArrayDeque<Spare> used = new ArrayDeque<>(0);
     private @Nullable CompletableFuture<Spare> fresh;
+    private long freshBytes;
 
     SpareFiles(Disk disk, long segmentBytes, Executor reserver) {
         this.disk = disk;
@@ -52,10 +54,20 @@ final class SpareFiles implements AutoCloseable {
         return new Spare(SPARE, disk.reserve(SPARE, sizeBytes));
     }
 
-    /** Returns a file of the usual size, or of {@code neededBytes} if that is more. */
-    Spare take(long neededBytes) throws IOException {
-        if (neededBytes > segmentBytes) {
-            return reserveLarge(neededBytes);
+    /** Segments grow with their log, so that a thousand small groups take little space. */
+    private long nextBytes(long logBytes) {
+        return Math.min(segmentBytes, 2 * logBytes);
+    }
+
+    /**
+     * Returns a file of the usual size, or of {@code neededBytes} if that is more.
+     *
+     * @param logBytes the size of the log's segments
+     */
+    Spare take(long neededBytes, long logBytes) throws IOException {
+        long usualBytes = fresh == null ? nextBytes(logBytes) : freshBytes;
+        if (neededBytes > usualBytes) {
+            return reserveLarge(Math.max(neededBytes, nextBytes(logBytes)));
         }
         Spare again = used.poll();
         if (again != null) {
@@ -64,7 +76,7 @@ final class SpareFiles implements AutoCloseable {
         CompletableFuture<Spare> reserved = fresh;
         fresh = null;
         if (reserved == null) {
-            return reserve(disk, segmentBytes);
+            return reserve(disk, usualBytes);
         }
         try {
             return reserved.join();
@@ -94,12 +106,14 @@ final class SpareFiles implements AutoCloseable {
     }
 
     /** Requests the reservation of the next file, if there is none. */
-    void reserveAhead() {
+    void reserveAhead(LongSupplier logBytes) {
         if (used.isEmpty() && fresh == null) {
+            long sizeBytes = nextBytes(logBytes.getAsLong());
+            freshBytes = sizeBytes;
             fresh = CompletableFuture.supplyAsync(
                     () -> {
                         try {
-                            Spare spare = reserve(disk, segmentBytes);
+                            Spare spare = reserve(disk, sizeBytes);
                             spare.file().releaseDescriptor(SPARE);
                             return spare;
                         } catch (IOException failure) {

@@ -391,4 +391,23 @@ class GroupsDirectoryTest {
             assertThat(writer(group).load(1, 1_000)).containsExactly(ENTRY);
         }
     }
+
+    @Test
+    void the_segments_of_a_group_grow_with_its_log() throws IOException {
+        try (GroupsDirectory node = GroupsDirectory.open(root, "A", Long.MAX_VALUE);
+                DataDirectory group = orders(node)) {
+            for (int index = 1; index <= 8_000; index++) {
+                Entry entry = Entry.of(new EntryId(index, 1), 0, Entry.Type.COMMAND, ByteBuffer.allocate(1 << 10));
+                writer(group).append(new Ready.Persist(index, FIRST.hardState(), 0, 0, List.of(entry)));
+            }
+            writer(group).sync();
+        }
+
+        try (Stream<Path> files = Files.list(GroupsDirectory.of(root, "orders"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".log"))
+                            .sorted()
+                            .map(file -> file.toFile().length() >> 10))
+                    .containsExactly(32L, 64L, 192L, 576L, 1_728L, 4_096L, 4_096L);
+        }
+    }
 }
