@@ -47,8 +47,9 @@ public final class ServerSentEventStream {
         this.exchange = exchange;
         this.channel = exchange.getResponseChannel();
         channel.getWriteSetter().set(unused -> write());
+        // Not a close listener of the connection: that cannot be removed, and the connection of a proxy outlives many
+        // streams.
         Exchanges.whenComplete(exchange, this::over);
-        exchange.getConnection().addCloseListener(closed -> over());
         checkPermissions(Requester.of(exchange));
     }
 

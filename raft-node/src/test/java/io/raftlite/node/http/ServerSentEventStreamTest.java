@@ -1,12 +1,14 @@
 package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.undertow.Undertow;
 import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -92,5 +94,40 @@ class ServerSentEventStreamTest {
 
         // The head of the response came before the messages.
         assertThat(in.readAllBytes()).hasSizeBetween(1, 1_000).containsOnly(0);
+    }
+
+    @Test
+    void a_stream_is_over_when_its_client_has_left() throws Exception {
+        ServerSentEventStream reader = reader();
+
+        client.close();
+
+        await().atMost(1, TimeUnit.MINUTES).until(() -> {
+            reader.send(ByteBuffer.allocate(1));
+            return reader.isOver();
+        });
+    }
+
+    @Test
+    void a_connection_keeps_no_stream_that_has_ended() throws Exception {
+        reader().end();
+        try (Socket lasting = new Socket("localhost", client.getPort())) {
+            byte[] request = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+            lasting.getOutputStream().write(request);
+            WeakReference<ServerSentEventStream> first = endNext();
+            lasting.getOutputStream().write(request);
+            var unused = endNext();
+
+            await().atMost(1, TimeUnit.MINUTES).until(() -> {
+                System.gc();
+                return first.get() == null;
+            });
+        }
+    }
+
+    private WeakReference<ServerSentEventStream> endNext() throws InterruptedException {
+        ServerSentEventStream next = reader();
+        next.end();
+        return new WeakReference<>(next);
     }
 }
