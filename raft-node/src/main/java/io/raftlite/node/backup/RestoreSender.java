@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ final class RestoreSender {
     private final RestoreSubmitter log;
     private final LongFunction<Optional<Completion>> completion;
     private final Deque<Chunk> inFlight = new ArrayDeque<>();
+    private int window = MAX_IN_FLIGHT;
 
     /** @param completion waits until this member has applied the last command of a restore; empty if it gives up */
     RestoreSender(RestoreSubmitter log, LongFunction<Optional<Completion>> completion) {
@@ -52,23 +54,38 @@ final class RestoreSender {
             ByteBuffer command = RestoreProtocol.chunk(restore, position, chunk, false);
             inFlight.add(new Chunk(command, log.submit(command.duplicate())));
             position += chunk.length;
-            awaitAllBut(MAX_IN_FLIGHT - 1);
+            awaitAllBut(window - 1);
         }
         awaitAllBut(0);
         // The last chunk is empty, because it is sent again after each timeout while the machine reads the backup.
         return complete(restore, RestoreProtocol.chunk(restore, position, new byte[0], true));
     }
 
-    /** A new leader may get chunks out of order, and then rejects all after the gap. Those are sent again one by one. */
     private void awaitAllBut(int count) throws IOException {
-        boolean hasGap = false;
-        while (inFlight.size() > (hasGap ? 0 : count)) {
-            Chunk chunk = inFlight.remove();
+        while (inFlight.size() > count) {
+            if (isAccepted(inFlight.element().result)) {
+                inFlight.remove();
+            } else {
+                sendAgain();
+            }
+        }
+    }
+
+    /**
+     * Sends the rejected chunks again, one by one. A new leader may get chunks out of order, and then rejects all after the gap. A
+     * node with a small heap has no memory for all that are in flight, so those must have ended first, and fewer follow.
+     */
+    private void sendAgain() throws IOException {
+        List<Chunk> rejected = new ArrayList<>();
+        for (Chunk chunk = inFlight.poll(); chunk != null; chunk = inFlight.poll()) {
             if (!isAccepted(chunk.result)) {
-                hasGap = true;
-                if (outcome(log.prepare(chunk.command)) == Outcome.OBSOLETE) {
-                    throw obsolete();
-                }
+                rejected.add(chunk);
+            }
+        }
+        window = Math.max(1, window / 2);
+        for (Chunk chunk : rejected) {
+            if (outcome(log.prepare(chunk.command)) == Outcome.OBSOLETE) {
+                throw obsolete();
             }
         }
     }
