@@ -3,7 +3,7 @@ package io.raftlite.client;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.common.ConditionWait;
-import io.raftlite.common.Durations;
+import io.raftlite.common.SharedPoll;
 import io.raftlite.protocol.CommandFrames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,18 +17,20 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The queries of one client that wait for a condition. Each waits at the node that has served its last read. Thread-safe. */
+/** The queries of one client that wait for a condition. They wait at a node that has served a read. Thread-safe. */
 final class BlockingQueries {
-    /** Each takes a thread and a connection. The limit is for a client and those of its groups together. */
+    /** The waits of one group share a thread and a connection, and each may have a group of its own. The limit is for a client and those of its groups together. */
     static final int MAX_WAITING = 1_024;
 
     private final ClientContext cluster;
     private final Semaphore slots;
+    private final SharedPoll<NodeResponse> poll;
     private final Set<CompletableFuture<NodeResponse>> open = ConcurrentHashMap.newKeySet();
 
     BlockingQueries(ClientContext cluster, Semaphore slots) {
         this.cluster = cluster;
         this.slots = slots;
+        this.poll = new SharedPoll<>(new OverHttp(cluster));
     }
 
     Semaphore slots() {
@@ -80,7 +82,7 @@ final class BlockingQueries {
         }
         ByteBuffer copy =
                 ByteBuffer.allocate(query.remaining()).put(query.duplicate()).flip();
-        CompletableFuture<NodeResponse> wait = ConditionWait.begin(new HttpSource(cluster, copy), condition, timeout);
+        CompletableFuture<NodeResponse> wait = ConditionWait.begin(poll.source(copy), condition, timeout);
         open.add(wait);
         var unused = wait.whenComplete((response, failure) -> {
             open.remove(wait);
@@ -94,16 +96,15 @@ final class BlockingQueries {
         open.forEach(wait -> wait.completeExceptionally(ClientFutures.closed()));
     }
 
-    private record HttpSource(ClientContext cluster, ByteBuffer query) implements ConditionWait.Source<NodeResponse> {
+    private record OverHttp(ClientContext cluster) implements SharedPoll.Group<NodeResponse> {
         @Override
-        public CompletableFuture<NodeResponse> read() {
+        public CompletableFuture<NodeResponse> read(ByteBuffer query) {
             cluster.requireOpen();
             return cluster.leader().send(ClientRequest.query(query, ""));
         }
 
         @Override
-        public CompletableFuture<NodeResponse> poll(NodeResponse last, Duration left) {
-            Duration wait = Durations.min(left, ConditionWait.HTTP_POLL);
+        public CompletableFuture<NodeResponse> poll(ByteBuffer query, NodeResponse last, Duration wait) {
             CompletableFuture<NodeResponse> poll =
                     cluster.leader().poll(last.from(), ClientRequest.blockingQuery(query, index(last), wait), wait);
             return ConditionWait.canceling(
@@ -116,6 +117,11 @@ final class BlockingQueries {
         @Override
         public long index(NodeResponse result) {
             return result.done().orElseThrow().index();
+        }
+
+        @Override
+        public boolean isOutage(Throwable failure) {
+            return failure instanceof RaftClientException.Unavailable;
         }
 
         @Override

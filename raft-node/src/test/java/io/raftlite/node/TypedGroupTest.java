@@ -271,7 +271,8 @@ class TypedGroupTest {
         CompletableFuture<Long> kept = far.awaitState(0L, sum -> sum > 0, FOREVER);
         List<CompletableFuture<Long>> canceled = List.of(
                 far.awaitState(0L, sum -> false, FOREVER), at("B", "far").awaitState(0L, sum -> false, FOREVER));
-        awaitWaiters("far", 3);
+        // The two waits of the client share a poll.
+        awaitWaiters("far", 2);
 
         canceled.forEach(wait -> wait.cancel(false));
         awaitWaiters("far", 1);

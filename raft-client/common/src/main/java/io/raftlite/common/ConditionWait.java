@@ -30,7 +30,7 @@ public final class ConditionWait<A> {
     public static final int MAX_QUERY_BYTES = 64 << 10;
 
     /** Limits the rate of polls that fail, or that a node of release 1.2 responds to at once. */
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    static final Duration PAUSE = Duration.ofMillis(250);
 
     /** Where the results come from. No method blocks. */
     public interface Source<A> {

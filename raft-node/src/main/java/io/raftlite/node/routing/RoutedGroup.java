@@ -3,6 +3,7 @@ package io.raftlite.node.routing;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.common.ConditionWait;
+import io.raftlite.common.SharedPoll;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.api.StateWaiters;
 import io.raftlite.node.calls.Calls;
@@ -25,6 +26,8 @@ public final class RoutedGroup implements AutoCloseable {
     private final Calls calls;
     private final FutureCompleter completer;
     private final ByteBudget waiters;
+    private final Requests requests = new Requests();
+    private final SharedPoll<Applied> sharedPoll = new SharedPoll<>(requests);
 
     public RoutedGroup(RoutingHost host, String group) {
         this.host = host;
@@ -101,23 +104,55 @@ public final class RoutedGroup implements AutoCloseable {
         calls.close();
     }
 
+    /** A wait at the local member costs nothing, so only those at other nodes share their poll. */
     private final class RoutedSource implements ConditionWait.Source<Applied> {
+
         private final ByteBuffer query;
+        private final ConditionWait.Source<Applied> shared;
 
         private RoutedSource(ByteBuffer query) {
             this.query = query;
+            this.shared = sharedPoll.source(query);
+        }
+
+        private boolean isLocal() {
+            return context.targets().stream().limit(1).anyMatch(LocalTarget.class::isInstance);
         }
 
         @Override
         public CompletableFuture<Applied> read() {
-            return RoutedGroup.this.read(query);
+            return isLocal() ? requests.read(query) : completer.relay(shared.read());
         }
 
         @Override
         public CompletableFuture<Applied> poll(Applied last, Duration wait) {
+            CompletableFuture<Applied> poll = isLocal() ? requests.poll(query, last, wait) : shared.poll(last, wait);
+            return ConditionWait.canceling(poll, completer.relay(poll));
+        }
+
+        @Override
+        public long index(Applied result) {
+            return result.index();
+        }
+
+        @Override
+        public void later(Duration pause, Runnable task) {
+            context.later(pause, task);
+        }
+    }
+
+    private final class Requests implements SharedPoll.Group<Applied> {
+
+        @Override
+        public CompletableFuture<Applied> read(ByteBuffer query) {
+            return RoutedGroup.this.read(query);
+        }
+
+        @Override
+        public CompletableFuture<Applied> poll(ByteBuffer query, Applied last, Duration wait) {
             List<Target> targets = context.targets();
             if (targets.isEmpty()) {
-                return completer.relay(CompletableFuture.failedFuture(new NotServedException(false)));
+                return CompletableFuture.failedFuture(new NotServedException(false));
             }
             CompletableFuture<Applied> poll = targets.get(0).poll(query, last.index(), wait);
             var unused = poll.whenComplete((found, failure) -> {
@@ -126,12 +161,17 @@ public final class RoutedGroup implements AutoCloseable {
                     context.avoid(targets.get(0), failure);
                 }
             });
-            return ConditionWait.canceling(poll, completer.relay(poll));
+            return poll;
         }
 
         @Override
         public long index(Applied result) {
             return result.index();
+        }
+
+        @Override
+        public boolean isOutage(Throwable failure) {
+            return failure instanceof RaftException.NotLeader;
         }
 
         @Override
