@@ -3,9 +3,14 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.raftlite.node.api.ApiDocument;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.ports.LocalNodes;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -205,5 +210,53 @@ class ForwardedRequestsTest {
         }
 
         assertThat(unforwarded).containsExactlyInAnyOrder("503", "307", "200");
+    }
+
+    /** The description of the API names the routes, so a new one is compared too. */
+    @Test
+    void each_forwarded_route_responds_like_a_node_of_the_group() throws IOException {
+        JsonObject paths;
+        try (Reader document =
+                new InputStreamReader(ApiDocument.class.getResourceAsStream("openapi.json"), StandardCharsets.UTF_8)) {
+            paths = JsonParser.parseReader(document).getAsJsonObject().getAsJsonObject("paths");
+        }
+        List<String> compared = new ArrayList<>();
+        for (String path : paths.keySet()) {
+            for (String method : List.of("GET", "POST", "PUT", "DELETE")) {
+                // A token that may not administer keeps the group as it is.
+                String forwarded = outcome("A", method, path);
+                if (!forwarded.endsWith("no-group")) {
+                    assertThat(forwarded).as("%s %s", method, path).isEqualTo(outcome("B", method, path));
+                    compared.add(path);
+                }
+            }
+        }
+        assertThat(compared)
+                .contains(
+                        "/submit",
+                        "/api/v1/watch",
+                        "/api/v1/txn",
+                        "/api/v1/leases",
+                        "/api/v1/backup",
+                        "/api/v1/members");
+    }
+
+    /** Returns the status and the code of the response. */
+    private static String outcome(String node, String method, String path) throws IOException {
+        Request.Builder request = new Request.Builder()
+                .url(MEMBERS.get(node) + "/groups/orders" + path.replaceAll("\\{\\w+}", "7"))
+                .header("Accept", "*/*")
+                .method(
+                        method,
+                        method.equals("GET") ? null : RequestBody.create("{}".getBytes(StandardCharsets.UTF_8), null));
+        try (Response response = open("ci", request)) {
+            return response.isSuccessful()
+                    ? String.valueOf(response.code())
+                    : response.code() + " "
+                            + JsonParser.parseString(response.body().string())
+                                    .getAsJsonObject()
+                                    .get("code")
+                                    .getAsString();
+        }
     }
 }

@@ -246,7 +246,9 @@ class WaitingTest {
                             || next.getInputStream().available() > 0);
             last = next;
         } while (last.getInputStream().available() == 0);
-        assertThat(response(last)).contains("not-forwarded");
+        assertThat(response(last)).contains("overloaded");
+        String lock = path.replace("machine/read", "locks/l?lease=1&wait=1m");
+        assertThat(response(post(node, lock))).as("any other wait").contains("overloaded");
 
         assertThat(response(post(node, path))).startsWith("HTTP/1.1 200");
     }

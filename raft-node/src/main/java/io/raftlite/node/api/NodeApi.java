@@ -8,6 +8,7 @@ import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.StatusResponse;
@@ -93,7 +94,7 @@ public final class NodeApi implements HttpHandler {
                 new Route(
                         Permission.READ,
                         "GET",
-                        "/api/v1/events",
+                        WaitingRoute.EVENTS.path(),
                         node::events,
                         Parameter.NODES,
                         Parameter.FROM,

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -62,7 +63,6 @@ final class ForwardedRequest implements TargetMonitor.Request {
 
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int PART_BYTES = 8 << 10;
-    private static final Set<String> LONG_POLLS = Set.of(RequestForwarder.QUERY, "/api/v1/watch");
 
     private final HttpServerExchange exchange;
     private final String hops;
@@ -141,21 +141,28 @@ final class ForwardedRequest implements TargetMonitor.Request {
                     + ", which has not responded"
                     + (open.isCanceled() ? "" : ": " + failure.getMessage());
             refuse(
-                    isSent && request.body() != null && !isQuery(request)
+                    isSent
+                                    && request.body() != null
+                                    && route(target).map(WaitingRoute::mayWrite).orElse(true)
                             ? Problem.OUTCOME_UNKNOWN.response(detail, context)
                             : refusal.get());
             return false;
         }
     }
 
-    /** Returns whether a request is a query or a watch. Neither changes anything, even if it has a body. */
-    private static boolean isQuery(Request request) {
-        return LONG_POLLS.contains(GroupPath.withoutGroup(request.url().encodedPath()));
+    private static Optional<WaitingRoute> route(HttpUrl url) {
+        return WaitingRoute.at(GroupPath.withoutGroup(url.encodedPath()));
+    }
+
+    static boolean waits(HttpUrl url) {
+        return route(url)
+                .filter(route -> route.waits(url.queryParameterNames()::contains))
+                .isPresent();
     }
 
     /** Cancels a long poll whose client has left, so that it holds neither a thread here nor a waiter at the target. */
     private Response execute(Call open) throws IOException {
-        if (!isQuery(open.request())) {
+        if (!waits(open.request().url())) {
             return open.execute();
         }
         DisconnectMonitor monitor = new DisconnectMonitor(exchange, open::cancel);

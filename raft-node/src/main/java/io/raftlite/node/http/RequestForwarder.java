@@ -59,8 +59,6 @@ public final class RequestForwarder implements AutoCloseable {
     private static final String NO_HOP = "false";
     private static final String LEADER_HOP = "leader";
 
-    static final String QUERY = "/api/v1/machine/read";
-
     private static final Pattern NAMED = Pattern.compile(PREFIX + "([^/]+)(/.*)");
 
     /** The paths for clients. A forwarded request has this node's certificate, so it must never reach a path for members. */
@@ -105,7 +103,7 @@ public final class RequestForwarder implements AutoCloseable {
     private final ByteBudget slots = new ByteBudget(
             Math.min(MAX_REQUESTS, MemoryPlan.ofProcess().bytes(MemoryPlan.Part.RESPONSES) / 3 / REQUEST_BYTES));
 
-    /** Counts blocking queries. They leave half of the slots to other requests, such as the commands that they wait for. */
+    /** Counts the requests of a {@link WaitingRoute}. They leave half of the slots to other requests, such as the commands that they wait for. */
     private final ByteBudget waitSlots = new ByteBudget(slots.open().maxBytes() / 2);
 
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
@@ -156,9 +154,7 @@ public final class RequestForwarder implements AutoCloseable {
                 .distinct()
                 .map(port -> target(port, port + path.get(), exchange))
                 .toList();
-        String detail = targets.isEmpty()
-                ? "this node knows no member at " + name
-                : "this node cannot reach " + name + ", or forwards too many requests";
+        String detail = targets.isEmpty() ? "this node knows no member at " + name : "this node cannot reach " + name;
         forward(exchange, entry, targets, NO_HOP, () -> Problem.NOT_FORWARDED.response(detail, entry.context));
     }
 
@@ -248,12 +244,13 @@ public final class RequestForwarder implements AutoCloseable {
         ByteBudget.Share slot = slots.open(sender);
         ByteBudget.Share memory = entry.memory.open(sender);
         ByteBudget.Share waitSlot = waitSlots.open(sender);
-        if ((isBlockingQuery(targets.get(0).url) && !waitSlot.take(1))
+        if ((ForwardedRequest.waits(targets.get(0).url) && !waitSlot.take(1))
                 || !slot.take(1)
                 || !memory.take(REQUEST_BYTES)) {
             waitSlot.close();
             slot.close();
-            request.refuse(refusal.get());
+            request.refuse(Problem.OVERLOADED.response(
+                    "this node forwards too many requests; try a node of the group", entry.context));
             return;
         }
         exchange.dispatch(THREADS, () -> {
@@ -274,10 +271,6 @@ public final class RequestForwarder implements AutoCloseable {
                 IoUtils.safeClose(exchange.getConnection());
             }
         });
-    }
-
-    private static boolean isBlockingQuery(HttpUrl url) {
-        return url.encodedPath().endsWith(QUERY) && url.queryParameter(Parameter.INDEX.toString()) != null;
     }
 
     /** Returns whether a group runs, or a port responds at all: a node that has halted still reports why. */

@@ -20,6 +20,13 @@ public record Route(
         List<Parameter> parameters,
         Optional<Function<ApiRequest, Optional<ApiResponse>>> upload,
         Function<ApiRequest, CompletableFuture<ApiResponse>> handler) {
+    public Route {
+        if (parameters.contains(Parameter.WAIT) && WaitingRoute.at(path).isEmpty()) {
+            throw new IllegalArgumentException(
+                    path + " waits, and must be a WaitingRoute, or it would block forwarding nodes");
+        }
+    }
+
     public Route(
             Permission permission,
             String method,
@@ -47,6 +54,10 @@ public record Route(
 
     /** Returns whether it serves a decoded path. */
     boolean matches(String asked) {
+        return matches(path, asked);
+    }
+
+    static boolean matches(String path, String asked) {
         if (path.charAt(path.length() - 1) != '}') {
             return path.equals(asked);
         }

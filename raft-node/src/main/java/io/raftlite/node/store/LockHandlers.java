@@ -13,6 +13,7 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
+import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Command;
 import io.raftlite.node.kv.Listing;
 import io.raftlite.node.kv.Query;
@@ -47,7 +48,7 @@ import java.util.function.Function;
 final class LockHandlers {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    private static final String PATH = "/api/v1/locks/{name}";
+    private static final String PATH = WaitingRoute.LOCK.path();
 
     private final Gateway gateway;
     private final StoreWrites writes;

@@ -15,6 +15,7 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.ServerSentEventStream;
+import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Query;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class WatchHandlers {
         return List.of(new Route(
                 Permission.READ,
                 "GET",
-                "/api/v1/watch",
+                WaitingRoute.WATCH.path(),
                 this::watch,
                 Parameter.KEY,
                 Parameter.PREFIX,
