@@ -24,7 +24,7 @@ class EventLoopTest {
 
     private final LinkedBlockingQueue<Throwable> ended = new LinkedBlockingQueue<>();
     private final GroupScheduler rounds = new GroupScheduler(() -> 0, Runnable::run, () -> {});
-    private final EventLoop loop = new EventLoop(rounds, status -> {}, late -> {}, this::report);
+    private final EventLoop loop = new EventLoop(rounds, message -> true, status -> {}, late -> {}, this::report);
     private final List<String> events = new ArrayList<>();
 
     private boolean isOutOfMemory;

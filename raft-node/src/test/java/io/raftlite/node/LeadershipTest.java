@@ -37,7 +37,7 @@ class LeadershipTest {
     private final GroupScheduler looper = new GroupScheduler(Thread::new, Runnable::run);
     private final CompletableFuture<Long> leads = new CompletableFuture<>();
     private final CompletableFuture<Status> leadsNoMore = new CompletableFuture<>();
-    private final EventLoop loop = new EventLoop(looper, this::publish, late -> {}, failure -> {});
+    private final EventLoop loop = new EventLoop(looper, message -> true, this::publish, late -> {}, failure -> {});
 
     private void publish(Status status) {
         if (status.isLeader()) {

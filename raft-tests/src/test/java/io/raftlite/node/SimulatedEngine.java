@@ -114,7 +114,7 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
         this.nothing = nothing;
         this.clock = parts.clock;
         this.background = host.workers();
-        this.loop = new EventLoop(host.loop(), this::publish, late -> {}, monitor::halted);
+        this.loop = new EventLoop(host.loop(), message -> true, this::publish, late -> {}, monitor::halted);
         RaftConfig config = parts.config;
         Identity identity =
                 new Identity(config.cluster(), config.self(), config.self().value(), config.incarnation());

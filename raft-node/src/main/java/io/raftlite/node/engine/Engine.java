@@ -90,6 +90,8 @@ public final class Engine implements ReplicaInternals {
     private final Optional<NodeDatabase> database;
     private final Optional<DatabaseQueries> queries;
     private final LogCacheBudget.Share cache;
+    private final DiskQueueBudget.Share diskQueue;
+    private final boolean hasDiskQueue;
     private final GroupMemory sessionMemory;
     private final boolean isCatalog;
     private long persistedCommitIndex;
@@ -126,6 +128,11 @@ public final class Engine implements ReplicaInternals {
         this.budgets = budgets;
         this.cache = budgets.caches().new Share();
         this.cacheBytes = cacheBytes(false);
+        this.diskQueue = budgets.diskQueue().new Share();
+        // The one leader of a plain node limits what it sends. The catalog must bring the delete that frees a full
+        // disk.
+        this.hasDiskQueue = !host.isPlain() && !isCatalog && directory.isPresent();
+        lifecycle.onStop(diskQueue::close);
         this.meters = new Meters(
                 birth.self(),
                 new SlowCommandMonitor(config.name(), config.electionTimeout(), this::name, this::waitingRequests),
@@ -167,7 +174,11 @@ public final class Engine implements ReplicaInternals {
         // The loop starts last: it publishes to the monitor, which is created with the replica's status.
         StatusMonitor[] first = new StatusMonitor[1];
         this.loop = new EventLoop(
-                host.loop(config.advertise()), status -> publish(first[0], status), meters::delay, this::halted);
+                host.loop(config.advertise()),
+                hasDiskQueue ? diskQueue::admits : message -> true,
+                status -> publish(first[0], status),
+                meters::delay,
+                this::halted);
         this.fetcher = new SnapshotDownloader(
                 config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call, () -> first[
                         0].published()
@@ -306,6 +317,10 @@ public final class Engine implements ReplicaInternals {
         if (share != cacheBytes) {
             cacheBytes = share;
             replica.limitCache(share);
+        }
+        if (hasDiskQueue) {
+            // A leader's entries count as open calls.
+            diskQueue.set(status.isLeader() ? 0 : directory.orElseThrow().log().waitingBytes());
         }
         // Defer snapshots during a restore: each would copy all its chunks again.
         if (defersSnapshots != machine.restorable().isRestoring()) {

@@ -1,5 +1,6 @@
 package io.raftlite.node.engine;
 
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The loop of one group of a node, which runs on a {@link GroupScheduler} beside those of the others. Thread-safe. */
@@ -17,24 +19,38 @@ public final class EventLoop extends ReplicaLoop implements Inbox {
 
     private final GroupScheduler scheduler;
     private final GroupScheduler.Slot slot;
+    private final Predicate<Message> admits;
     private final Consumer<Status> published;
     private final Consumer<Throwable> halted;
     private final LongConsumer late;
     private final CountDownLatch hasEnded = new CountDownLatch(1);
 
     /**
+     * @param admits says whether a message is queued, or dropped
      * @param published receives the status after every step
      * @param late receives how many nanoseconds after its deadline a step began
      * @param halted receives the reason if the loop ends by itself; not called after {@link #stop}
      */
     public EventLoop(
-            GroupScheduler scheduler, Consumer<Status> published, LongConsumer late, Consumer<Throwable> halted) {
+            GroupScheduler scheduler,
+            Predicate<Message> admits,
+            Consumer<Status> published,
+            LongConsumer late,
+            Consumer<Throwable> halted) {
         super(scheduler::nanoTime);
         this.scheduler = scheduler;
         this.slot = scheduler.add(this::step);
+        this.admits = admits;
         this.published = published;
         this.late = late;
         this.halted = halted;
+    }
+
+    @Override
+    public void receive(Message message) {
+        if (admits.test(message)) {
+            super.receive(message);
+        }
     }
 
     @Override

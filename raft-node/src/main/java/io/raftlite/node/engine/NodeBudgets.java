@@ -20,6 +20,7 @@ public record NodeBudgets(
         ByteBudget openCalls,
         ByteBudget waiters,
         LogCacheBudget caches,
+        DiskQueueBudget diskQueue,
         TokenBucket snapshotWrites,
         TokenBucket snapshotSends) {
     /** One change may wake all waiters. Their queries must leave space for commands in the queue of the event loop. */
@@ -38,6 +39,7 @@ public record NodeBudgets(
                 ByteBudget.within(plan.bytes(Part.OPEN_CALLS)),
                 new ByteBudget(Math.min(MAX_WAITERS_BYTES, plan.bytes(Part.WAITERS))),
                 new LogCacheBudget(plan.bytes(Part.LOG_CACHE)),
+                new DiskQueueBudget(plan.bytes(Part.DISK_QUEUE)),
                 new TokenBucket(rate),
                 new TokenBucket(rate));
     }
@@ -50,6 +52,7 @@ public record NodeBudgets(
                 openCalls.part(),
                 waiters.part(),
                 caches,
+                diskQueue,
                 snapshotWrites,
                 snapshotSends);
     }

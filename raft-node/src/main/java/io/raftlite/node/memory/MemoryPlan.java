@@ -59,9 +59,11 @@ public record MemoryPlan(long heapBytes, long oldBytes) {
         /** The messages and calls of peers, and the messages that wait to be sent. */
         PEERS(8),
         /** The newest entries of the logs. */
-        LOG_CACHE(4),
+        LOG_CACHE(3),
+        /** The entries that the followers of groups have received, and that wait for the disk. */
+        DISK_QUEUE(2),
         /** The writes that only the shared log of the groups has. */
-        SHARED_LOG(4),
+        SHARED_LOG(3),
         /** The events that wait for watchers. */
         WATCHES(2),
         /** The queries that wait for a change of the state. */

@@ -67,6 +67,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
     private final AtomicInteger idleChecks = new AtomicInteger();
 
     private @Nullable Listener listener;
+    private long givenPosition;
     private volatile @Nullable LogWorker worker;
 
     /** @param group the resources that this group shares with the others; null if the node has one group */
@@ -146,6 +147,7 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
     @Override
     public void start(Listener listener) {
         this.listener = listener;
+        this.givenPosition = writer.durablePosition();
         if (group != null) {
             writer.useSharedLog(group.sharedLogHandle());
             // The replica has the tail now, within the budget for all groups.
@@ -206,7 +208,13 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
 
     @Override
     public void persist(Ready.Persist persist) {
+        givenPosition += WalFormat.sizeBytes(persist);
         add(new LogWorker.Work.Write(persist));
+    }
+
+    /** Returns the size of the records that were given to {@link #persist}, and are not durable yet. Call it on the same thread. */
+    public long waitingBytes() {
+        return givenPosition - writer.durablePosition();
     }
 
     @Override
