@@ -55,7 +55,7 @@ public final class RoutingClient implements AutoCloseable {
     private final Map<String, OkHttpClient> requests = new ConcurrentHashMap<>();
 
     /** The open polls at each node, by the address at which its process is probed. Guarded by itself. */
-    private final Map<HttpUrl, Set<CompletableFuture<?>>> openPolls = new HashMap<>();
+    private final Map<HttpUrl, Set<Runnable>> openPolls = new HashMap<>();
 
     private final OkHttpClient polls;
     private final Semaphore pollSlots = new Semaphore(MAX_POLLS);
@@ -129,15 +129,16 @@ public final class RoutingClient implements AutoCloseable {
      * the poll ends. One probe serves all polls at a node, and wakes no group.
      */
     private void watch(HttpUrl probe, CompletableFuture<?> poll) {
-        Set<CompletableFuture<?>> atNode;
+        Runnable cancel = () -> poll.cancel(false);
+        Set<Runnable> atNode;
         synchronized (openPolls) {
             if (!openPolls.containsKey(probe)) {
                 probeLater(probe);
             }
             atNode = openPolls.computeIfAbsent(probe, first -> ConcurrentHashMap.newKeySet());
-            atNode.add(poll);
+            atNode.add(cancel);
         }
-        var unused = poll.whenComplete((received, failure) -> atNode.remove(poll));
+        var unused = poll.whenComplete((received, failure) -> atNode.remove(cancel));
     }
 
     private void probeLater(HttpUrl probe) {
@@ -145,7 +146,7 @@ public final class RoutingClient implements AutoCloseable {
     }
 
     private void probe(HttpUrl probe) {
-        List<Future<?>> open;
+        List<Runnable> open;
         synchronized (openPolls) {
             open = List.copyOf(openPolls.getOrDefault(probe, Set.of()));
             if (open.isEmpty()) {
@@ -156,7 +157,7 @@ public final class RoutingClient implements AutoCloseable {
         var unused = send(request(probe.toString())).whenComplete((received, failure) -> {
             probeLater(probe);
             if (failure != null) {
-                open.forEach(poll -> poll.cancel(false));
+                open.forEach(Runnable::run);
             }
         });
     }
