@@ -120,13 +120,13 @@ final class LogRecovery {
             recovery.repair();
             recovery.truncateTail();
             recovery.markLastSegment();
+            SnapshotFiles snapshots = new SnapshotFiles(disk, base.last());
             LogWriter writer = new LogWriter(
                     disk,
                     recovery.segments,
                     recovery.index,
                     recovery.position,
-                    new SpareFiles(disk, segmentBytes, reserver));
-            SnapshotFiles snapshots = new SnapshotFiles(disk, base.last());
+                    new SpareFiles(disk, segmentBytes, snapshots::savedBytes, reserver));
             EntryId lost = EntryId.ZERO;
             if (identity.recovery().isPresent()) {
                 base = recovery.forceConfiguration(identity.recovery().get(), base, snapshots);

@@ -203,10 +203,11 @@ final class LogWriter implements AutoCloseable {
         writeBack();
         SegmentHeader before = current.header();
         SegmentHeader header = new SegmentHeader(before.number() + 1, before.logId(), endPosition);
+        int waiting = spares.waiting();
         for (int deleted = 0;
                 !tryRoll(spares.take(SegmentHeader.BYTES + recordBytes, sizeBytes()), header);
                 deleted++) {
-            if (deleted == SpareFiles.MAX_WAITING) {
+            if (deleted == waiting) {
                 throw new StorageException("another program keeps deleting the files wal-*.tmp; stop that program");
             }
         }
@@ -245,6 +246,7 @@ final class LogWriter implements AutoCloseable {
      */
     void compact(long upTo) throws IOException {
         index.compactTo(upTo);
+        spares.trim();
         if (durablePosition <= current.header().startPosition()) {
             return;
         }

@@ -54,6 +54,7 @@ public final class SnapshotFiles {
     private volatile EntryId latest;
     private EntryId lastSent = EntryId.ZERO;
     private long received;
+    private volatile long savedBytes;
     private volatile SnapshotFormat.@Nullable Writer saving;
     private volatile Throttle throttle = bytes -> {};
     private volatile DiskBudget budget = DiskBudget.UNLIMITED;
@@ -117,7 +118,13 @@ public final class SnapshotFiles {
             // ones.
         }
         neededBytes = 0;
+        savedBytes = size;
         return size;
+    }
+
+    /** Returns the size of the last snapshot that this process has saved; 0 if there is none. */
+    long savedBytes() {
+        return savedBytes;
     }
 
     private void recordIfFull(Throwable failure, long writtenBytes) {

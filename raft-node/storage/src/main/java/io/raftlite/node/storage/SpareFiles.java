@@ -23,22 +23,22 @@ final class SpareFiles implements AutoCloseable {
     private static final String LARGE = "wal-large.tmp";
 
     /** A log of 64 MiB, the default size at which a snapshot replaces it, fills four segments and begins a fifth. */
-    private static final int MAX_USED = 5;
-
-    /** How many files may wait to be taken: the used ones, and a new one. */
-    static final int MAX_WAITING = MAX_USED + 1;
+    private static final int USUAL_USED = 5;
 
     /** A file with a temporary name, for the next segment. */
     record Spare(String name, Disk.File file) {}
 
     private final Disk disk;
     private final long segmentBytes;
+    private final LongSupplier snapshotBytes;
     private final Executor reserver;
     private final ArrayDeque<Spare> used = new ArrayDeque<>(0);
     private @Nullable CompletableFuture<Spare> fresh;
     private long freshBytes;
 
-    SpareFiles(Disk disk, long segmentBytes, Executor reserver) {
+    /** @param snapshotBytes returns the size of the last snapshot */
+    SpareFiles(Disk disk, long segmentBytes, LongSupplier snapshotBytes, Executor reserver) {
+        this.snapshotBytes = snapshotBytes;
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.reserver = reserver;
@@ -124,9 +124,19 @@ final class SpareFiles implements AutoCloseable {
         }
     }
 
+    /** A log grows to the size of its snapshot before the next one. Each new file is written twice: with zeroes, and with records. */
+    private long maxUsed() {
+        return Math.max(USUAL_USED, snapshotBytes.getAsLong() / segmentBytes + 1);
+    }
+
+    /** Returns how many files wait to be taken at most: the used ones, and a new one. */
+    int waiting() {
+        return used.size() + 1;
+    }
+
     /** Keeps the file of a segment that is no longer needed for a later one, or deletes it. */
     void reuse(Segment segment) throws IOException {
-        if (segment.sizeBytes() == segmentBytes && used.size() < MAX_USED) {
+        if (segment.sizeBytes() == segmentBytes && used.size() < maxUsed()) {
             Spare again = new Spare("wal-used-" + segment.header().number() + ".tmp", segment.file());
             try {
                 disk.rename(segment.fileName(), again.name());
@@ -137,6 +147,15 @@ final class SpareFiles implements AutoCloseable {
             }
         }
         delete(segment);
+    }
+
+    /** Deletes the files that a log will not need again, because its state has shrunk. */
+    void trim() throws IOException {
+        while (used.size() > maxUsed()) {
+            Spare spare = used.removeLast();
+            spare.file().close();
+            disk.delete(spare.name());
+        }
     }
 
     void delete(Segment segment) throws IOException {

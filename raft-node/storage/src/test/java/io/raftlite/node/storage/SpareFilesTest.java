@@ -1,0 +1,50 @@
+package io.raftlite.node.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Configuration;
+import io.raftlite.Entry;
+import io.raftlite.EntryId;
+import io.raftlite.HardState;
+import io.raftlite.NodeId;
+import io.raftlite.Ready;
+import io.raftlite.SnapshotMeta;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SpareFilesTest {
+
+    private static final int SEGMENT_BYTES = 2_048;
+    private static final Configuration MEMBERS = Configuration.ofVoters(List.of(NodeId.of("A")));
+
+    @ParameterizedTest
+    @CsvSource({"0, 5", "10, 11"})
+    void a_log_keeps_the_files_that_it_will_need_until_its_next_snapshot(int snapshotSegments, int kept)
+            throws IOException {
+        FaultyDisk disk = new FaultyDisk();
+        LogRecovery.create(disk, 1, SEGMENT_BYTES);
+        LogRecovery.Result log = Logs.recover(disk, 1, MEMBERS, SEGMENT_BYTES, 0);
+        for (int index = 1; index <= 20; index++) {
+            Entry entry =
+                    Entry.of(new EntryId(index, 1), 0, Entry.Type.COMMAND, ByteBuffer.allocate(SEGMENT_BYTES / 2));
+            log.writer().append(new Ready.Persist(index, new HardState(1, NodeId.NONE), 0, 0, List.of(entry)));
+        }
+        log.writer().sync();
+
+        log.snapshots()
+                .save(
+                        new SnapshotMeta(new EntryId(20, 1), 0, 0, MEMBERS),
+                        out -> out.write(new byte[snapshotSegments * SEGMENT_BYTES]));
+        log.writer().compact(20);
+
+        assertThat(disk.list()).filteredOn(name -> name.startsWith("wal-used-")).hasSize(kept);
+
+        log.snapshots().save(new SnapshotMeta(new EntryId(20, 1), 0, 0, MEMBERS), out -> {});
+        log.writer().compact(20);
+
+        assertThat(disk.list()).filteredOn(name -> name.startsWith("wal-used-")).hasSize(5);
+    }
+}
