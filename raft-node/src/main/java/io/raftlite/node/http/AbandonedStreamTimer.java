@@ -10,7 +10,7 @@ import org.xnio.IoUtils;
 import org.xnio.XnioExecutor;
 
 /**
- * Ends a request of HTTP/2 whose connection is closed, or whose body has not come although it has had its response for a while.
+ * Ends a request of HTTP/2 whose connection is closed, that was reset while its response waited, or whose body has not come although it has had its response for a while.
  * Undertow never completes such a stream, so all limits would count it for ever.
  */
 final class AbandonedStreamTimer {
@@ -27,7 +27,10 @@ final class AbandonedStreamTimer {
     /** Watches a request, and ends it at most {@code timeout} after its response or the close. */
     static void start(HttpServerExchange exchange, Duration timeout) {
         AbandonedStreamTimer timer = new AbandonedStreamTimer(exchange, timeout.toMillis() / 2);
-        Exchanges.whenComplete(exchange, timer::cancel);
+        Exchanges.whenComplete(exchange, () -> {
+            timer.cancel();
+            ResetStreams.releaseSoon(exchange.getConnection());
+        });
         timer.schedule();
     }
 
@@ -46,7 +49,10 @@ final class AbandonedStreamTimer {
         if (exchange.isComplete()) {
             return;
         }
-        if ((hadResponse && !exchange.isRequestComplete())
+        if (ResetStreams.isReset(exchange.getConnection())) {
+            Connectors.terminateRequest(exchange);
+            Connectors.terminateResponse(exchange);
+        } else if ((hadResponse && !exchange.isRequestComplete())
                 || !exchange.getConnection().isOpen()) {
             IoUtils.safeClose(exchange.getConnection());
             Connectors.terminateRequest(exchange);

@@ -1,6 +1,7 @@
 package io.raftlite.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.http.BodyReader;
 import io.raftlite.http.ByteBudget;
@@ -12,6 +13,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -19,11 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frames are those of RFC 9113, 4.1 "Frame Format", because a library would keep to the limit by itself. */
 class Http2StreamsTest {
@@ -141,6 +146,44 @@ class Http2StreamsTest {
             }
 
             assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    /** The larger message exceeds the window of the stream, so a part of it still waits at the reset. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200_000})
+    @Tag("jvm")
+    @SuppressWarnings("try") // The server works by being open.
+    void a_lasting_connection_keeps_no_stream_of_events_that_its_client_has_reset(int messageBytes) throws Exception {
+        int port = FreePorts.next();
+        List<WeakReference<ServerSentEventStream>> begun = new CopyOnWriteArrayList<>();
+        HttpHandler streams = exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
+            ServerSentEventStream stream = new ServerSentEventStream(exchange);
+            stream.send(ByteBuffer.allocate(messageBytes));
+            begun.add(new WeakReference<>(stream));
+        });
+        try (HttpServer server = HttpServer.start(
+                        new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
+                        new ConnectionLimit(100).counting(streams, Duration.ofMillis(500)));
+                Socket socket = new Socket("localhost", port)) {
+            send(socket, 3, END_OF_HEADERS_AND_STREAM, REQUEST);
+            await().atMost(1, TimeUnit.MINUTES).until(() -> begun.size() == 3);
+            firstStreamWith(HEADERS, new DataInputStream(socket.getInputStream()));
+
+            // A connection may refer to its first and its last stream.
+            for (int stream : List.of(3, 1, 5)) {
+                write(new DataOutputStream(socket.getOutputStream()), RESET, 0, stream, new byte[] {0, 0, 0, CANCEL});
+            }
+
+            await().atMost(1, TimeUnit.MINUTES)
+                    .pollInterval(1, TimeUnit.SECONDS)
+                    .until(() -> {
+                        System.gc();
+                        ServerSentEventStream second = begun.get(1).get();
+                        // Undertow keeps a frame that waits for the window of the connection, until the client opens
+                        // that.
+                        return second == null || (messageBytes > 1 && second.isOver());
+                    });
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends much to a client that reads, and to one that does not. */
@@ -109,6 +110,7 @@ class ServerSentEventStreamTest {
     }
 
     @Test
+    @Tag("jvm")
     void a_connection_keeps_no_stream_that_has_ended() throws Exception {
         reader().end();
         try (Socket lasting = new Socket("localhost", client.getPort())) {
