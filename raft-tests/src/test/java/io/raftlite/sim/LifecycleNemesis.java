@@ -162,8 +162,10 @@ final class LifecycleNemesis {
             case STOP -> host.stop(nanos);
             case PAUSE -> host.pause(nanos);
             case SUSPENSION -> {
+                long before = Math.max(run.eventQueue().now(), host.pausedUntilNanos());
                 host.pause(nanos);
-                host.clock().setBack(nanos);
+                // A machine that is asleep already loses only the time by which this extends its sleep.
+                host.clock().setBack(host.pausedUntilNanos() - before);
             }
             case CLOCK -> {
                 host.clock().jump(random.between(0, 5 * SECOND));
