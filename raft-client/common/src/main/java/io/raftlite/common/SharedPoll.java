@@ -72,7 +72,7 @@ public final class SharedPoll<A> {
     }
 
     /** The poll in flight. */
-    private final class Poll {
+    private static final class Poll {
 
         private final long index;
         private final long sentNanos = System.nanoTime();
