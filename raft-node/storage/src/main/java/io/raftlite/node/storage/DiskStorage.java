@@ -81,10 +81,10 @@ public final class DiskStorage implements MemberStorage {
 
             @Override
             protected @Nullable ByteBuffer next() throws IOException {
-                if (file.read(position, block.clear()) < 0) {
+                if (position == file.sizeBytes()) {
                     return null;
                 }
-                position += block.position();
+                position += file.read(position, block.clear());
                 return block.flip();
             }
 
