@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 20;
+    /** How often a cleaner may happen to delete a new file between its reservation and its use. */
+    private static final int MAX_DELETED_AT_ONCE = 5;
+
     private static final int FIRST_BUFFER_BYTES = 4 << 10;
     private static final long FILE_CHECK_NANOS = 5_000_000_000L;
     private static final ByteBuffer NO_BUFFER = ByteBuffer.allocate(0);
@@ -203,11 +206,11 @@ final class LogWriter implements AutoCloseable {
         writeBack();
         SegmentHeader before = current.header();
         SegmentHeader header = new SegmentHeader(before.number() + 1, before.logId(), endPosition);
-        int waiting = spares.waiting();
+        int tolerated = spares.waiting() + MAX_DELETED_AT_ONCE;
         for (int deleted = 0;
                 !tryRoll(spares.take(SegmentHeader.BYTES + recordBytes, sizeBytes()), header);
                 deleted++) {
-            if (deleted == waiting) {
+            if (deleted == tolerated) {
                 throw new StorageException("another program keeps deleting the files wal-*.tmp; stop that program");
             }
         }
