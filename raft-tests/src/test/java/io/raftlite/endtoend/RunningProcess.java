@@ -38,9 +38,16 @@ public final class RunningProcess implements AutoCloseable {
     }
 
     static RunningProcess start(Path directory, List<String> command, Map<String, String> environment) {
-        ProcessBuilder builder = new ProcessBuilder(command);
+        return start(directory, new ProcessBuilder(command).redirectInput(new File("/dev/null")), environment);
+    }
+
+    /** Starts a process that reads what the test {@linkplain #type types}. */
+    static RunningProcess startWithInput(Path directory, List<String> command) {
+        return start(directory, new ProcessBuilder(command), Map.of());
+    }
+
+    private static RunningProcess start(Path directory, ProcessBuilder builder, Map<String, String> environment) {
         builder.directory(directory.toFile()).redirectErrorStream(true);
-        builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
         builder.environment().keySet().removeIf(name -> name.startsWith("RAFT_"));
         builder.environment().putAll(environment);
         try {

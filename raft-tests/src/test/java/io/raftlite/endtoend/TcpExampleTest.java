@@ -34,13 +34,17 @@ class TcpExampleTest {
     /** How many commands each process has got. */
     private final Map<Long, Long> typed = new TreeMap<>();
 
+    private String leader = "A";
+
     private void start(String id) {
         String libraries = JavaPrograms.path(JavaPrograms.jars(
                 "raft-core", "raft-storage", "raft-common", "slf4j-api", "logback-classic", "logback-core"));
         Path resources = JavaPrograms.EXAMPLES.resolve("tcp-cluster/src/main/resources");
         String classPath = String.join(File.pathSeparator, directory.toString(), resources.toString(), libraries);
         members.put(
-                id, RunningProcess.start(directory, Jars.quickJava("-Xmx600m", "-cp", classPath, "notes.Main", id)));
+                id,
+                RunningProcess.startWithInput(
+                        directory, Jars.quickJava("-Xmx600m", "-cp", classPath, "notes.Main", id)));
     }
 
     @AfterEach
@@ -67,11 +71,13 @@ class TcpExampleTest {
     /** Tries each member, until the leader has applied the command. */
     private void put(String name, String text) {
         await().pollDelay(Duration.ZERO).atMost(RunningProcess.LIMIT).until(() -> {
-            for (String id : members.keySet()) {
-                if (ask(id, "put " + name + " " + text).matches("\\d+")) {
-                    return true;
-                }
+            if (ask(leader, "put " + name + " " + text).matches("\\d+")) {
+                return true;
             }
+            leader = members.keySet().stream()
+                    .filter(id -> id.compareTo(leader) > 0)
+                    .findFirst()
+                    .orElse("A");
             return false;
         });
     }
@@ -91,6 +97,7 @@ class TcpExampleTest {
         put("first", "kept");
         awaitResponse("C", "get first", "kept");
         kill("C");
+        leader = "A";
         String text = "x".repeat(500_000);
         // Notes are written again until both members have a snapshot with all of them.
         for (int i = 0; !hasFullSnapshot("A") || !hasFullSnapshot("B"); i++) {
