@@ -26,7 +26,7 @@ class LifecycleFaultsTest {
     private static final int SAMPLE = 3;
 
     /** The number of seeds that reach every operation, fault and situation. */
-    private static final int ENOUGH = 500;
+    private static final int ENOUGH = 600;
 
     private static final int REPORTED_EVENTS = 150;
 
