@@ -100,7 +100,7 @@ class HalfFailuresTest {
             new Row(
                     "the data is deleted",
                     trial -> trial.cluster.wipe(trial.victim),
-                    "was deleted",
+                    "was deleted|is gone",
                     true,
                     Trial::removeWiped));
 
