@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -26,6 +27,7 @@ public class TcpReceiver implements AutoCloseable {
 
     private final ServerSocket server = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> accepting;
     private final Consumer<Message> messages;
     private final Snapshots snapshots;
 
@@ -34,7 +36,7 @@ public class TcpReceiver implements AutoCloseable {
         this.snapshots = snapshots;
         server.setReuseAddress(true);
         server.bind(address);
-        new Thread(this::acceptAll).start();
+        accepting = CompletableFuture.runAsync(this::acceptAll, task -> new Thread(task).start());
     }
 
     private void acceptAll() {
@@ -72,6 +74,8 @@ public class TcpReceiver implements AutoCloseable {
     @Override
     public void close() throws IOException {
         server.close();
+        // The port stays bound until the thread has returned from accept().
+        accepting.join();
         for (Socket socket : connections) {
             socket.close();
         }

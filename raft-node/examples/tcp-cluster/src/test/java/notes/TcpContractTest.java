@@ -1,5 +1,6 @@
 package notes;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.raftlite.Message;
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 class TcpContractTest {
@@ -29,6 +31,16 @@ class TcpContractTest {
     @TestFactory
     Stream<DynamicTest> the_transport_keeps_the_contract() {
         return TransportContract.checks(Bench::new).stream().map(check -> dynamicTest(check.name(), check::run));
+    }
+
+    @Test
+    void a_closed_receiver_frees_its_port_at_once() throws IOException {
+        try (Bench bench = new Bench()) {
+            for (int restart = 0; restart < 1000; restart++) {
+                bench.stop(NodeId.of("A"));
+                assertDoesNotThrow(() -> bench.start(NodeId.of("A")));
+            }
+        }
     }
 
     static class Bench implements TransportContract.Bench {
