@@ -174,7 +174,10 @@ public final class HttpServer implements AutoCloseable {
         AcceptingChannel<StreamConnection> port = undertow.getWorker()
                 .createStreamConnectionServer(
                         new InetSocketAddress(InetAddress.getByName(settings.bind), settings.port),
-                        ChannelListeners.openListenerAdapter(listener),
+                        ChannelListeners.openListenerAdapter(connection -> {
+                            LazySuspendConduit.install(connection);
+                            listener.handleEvent(connection);
+                        }),
                         OptionMap.builder()
                                 .set(Options.TCP_NODELAY, true)
                                 .set(Options.REUSE_ADDRESSES, true)
