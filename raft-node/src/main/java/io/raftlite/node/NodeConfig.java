@@ -260,7 +260,10 @@ public record NodeConfig(
             return this;
         }
 
-        /** Sets the election priority from 0 to 100; a node with 0 never leads. */
+        /**
+         * Sets the election priority from 0 to 100. A node with 0 leads only if it is the only voter, if leadership is handed to it,
+         * or for a moment if nobody else can win without its log.
+         */
         public Builder priority(int priority) {
             this.priority = priority;
             return this;

@@ -69,10 +69,6 @@ final class NodeConfigReader {
             warnings.add(count + " members tolerate " + failures(count) + "; " + (count + 1) + " tolerate "
                     + failures(count + 1));
         }
-        if (members.size() == 1 && join.isEmpty() && priority() == 0) {
-            warnings.add("a node without --peers and with --priority 0 would never have a leader; give it a higher"
-                    + " --priority");
-        }
         boolean inMemory = settings.isOn(Setting.IN_MEMORY);
         if (inMemory && settings.isSet(Setting.DATA)) {
             warnings.add("--in-memory does not use --data; omit one of them");

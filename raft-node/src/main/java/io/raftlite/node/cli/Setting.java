@@ -41,7 +41,7 @@ public enum Setting {
     PRIORITY(
             "priority",
             "100",
-            "0 to 100: nodes with a lower one wait longer before an election; a node with 0 never leads"),
+            "0 to 100: nodes with a lower one wait longer before an election; one with 0 leads only if it must"),
     WIRE("wire", "stream", "how to send messages to the others: stream for binary frames, json for readable ones"),
     HOSTS("hosts", "", "further host names that clients use: raft.example.com, or *.example.com for all below"),
     DRAIN("drain", "0s", "how long to serve after SIGTERM, until load balancers have noticed that /readyz says no"),

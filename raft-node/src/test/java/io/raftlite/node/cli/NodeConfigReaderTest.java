@@ -160,8 +160,6 @@ class NodeConfigReaderTest {
 
         assertThat(result().warnings())
                 .containsExactly(
-                        "a node without --peers and with --priority 0 would never have a leader; give it a higher"
-                                + " --priority",
                         "--in-memory does not use --data; omit one of them",
                         "--cluster is empty; the name must be the same at every node");
     }
