@@ -47,6 +47,7 @@ public final class AdmissionFilter implements HttpHandler {
         boolean isTooMany = connections.isOneTooMany(exchange);
         if (endsKeepAlive) {
             lastRequestNanos = System.nanoTime();
+            GoAway.markDue(exchange);
         }
         if (isTooMany || endsKeepAlive) {
             exchange.setPersistent(false);

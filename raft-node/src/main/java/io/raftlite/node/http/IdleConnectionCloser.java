@@ -151,6 +151,7 @@ final class IdleConnectionCloser {
                     if (isOfMember(exchange)) {
                         tracked.untrack();
                     }
+                    GoAway.sendIfDue(exchange, tracked.requests::isEmpty);
                 });
             }
             next.handleRequest(exchange);

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.undertow.protocols.http2.Http2Channel;
 import io.undertow.protocols.http2.Http2StreamSinkChannel;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
@@ -7,6 +8,7 @@ import io.undertow.util.WorkerUtils;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +44,17 @@ final class ResetStreams {
         }
     }
 
+    /** Returns the channel that the streams of a connection share. */
+    static Optional<Http2Channel> channel(ServerConnection connection) {
+        try {
+            return Optional.of((Http2Channel) field(connection, "channel").get(connection));
+        } catch (ReflectiveOperationException | RuntimeException otherVersion) {
+            return Optional.empty();
+        }
+    }
+
     private static Object cache(ServerConnection connection) throws ReflectiveOperationException {
-        Object channel = field(connection, "channel").get(connection);
+        Http2Channel channel = channel(connection).orElseThrow();
         return field(channel, "resetStreamTracker").get(channel);
     }
 

@@ -8,6 +8,7 @@ import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.ports.FreePorts;
 import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -21,8 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,6 +38,7 @@ class Http2StreamsTest {
     private static final int HEADERS = 1;
     private static final int RESET = 3;
     private static final int SETTINGS = 4;
+    private static final int GOAWAY = 7;
     private static final int CANCEL = 8;
     private static final int END_OF_HEADERS = 4;
     private static final int END_OF_HEADERS_AND_STREAM = 5;
@@ -111,6 +115,60 @@ class Http2StreamsTest {
 
             assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
         }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The server works by being open.
+    void a_node_that_stops_sends_goaway_after_the_last_open_request() throws Exception {
+        int port = FreePorts.next();
+        BlockingQueue<HttpServerExchange> open = new LinkedBlockingQueue<>();
+        try (HttpServer server = stopping(
+                        port, exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> open.add(exchange)));
+                Socket socket = new Socket("localhost", port)) {
+            send(socket, 2, END_OF_HEADERS_AND_STREAM, REQUEST);
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            List<HttpServerExchange> both = List.of(open.poll(1, TimeUnit.MINUTES), open.poll(1, TimeUnit.MINUTES));
+
+            both.get(0).getResponseSender().send("first");
+            assertThat(firstStreamWith(HEADERS, in)).isEqualTo(1);
+            both.get(1).getResponseSender().send("second");
+
+            assertThat(firstStreamWith(HEADERS, in)).isEqualTo(3);
+            assertThat(firstStreamWith(GOAWAY, in)).isZero();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try") // The server works by being open.
+    void a_node_that_stops_keeps_a_connection_whose_client_may_still_read_a_large_response() throws Exception {
+        int port = FreePorts.next();
+        try (HttpServer server =
+                        stopping(port, exchange -> exchange.getResponseSender().send("x".repeat(20_000)));
+                Socket socket = new Socket("localhost", port)) {
+            send(socket, 1, END_OF_HEADERS_AND_STREAM, REQUEST);
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+
+            for (int stream : List.of(1, 3, 5)) {
+                assertThat(firstStreamWith(HEADERS, in)).isEqualTo(stream);
+                write(
+                        new DataOutputStream(socket.getOutputStream()),
+                        HEADERS,
+                        END_OF_HEADERS_AND_STREAM,
+                        stream + 2,
+                        REQUEST);
+            }
+        }
+    }
+
+    private static HttpServer stopping(int port, HttpHandler handler) throws IOException {
+        AdmissionFilter admission = new AdmissionFilter(
+                new CrossSiteFilter(URI.create("http://localhost:" + port), "localhost", List.of()),
+                new ConnectionLimit(100),
+                new FixedContext(),
+                handler);
+        admission.endKeepAlive();
+        return HttpServer.start(
+                new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)), admission);
     }
 
     private enum Ending {
