@@ -189,13 +189,9 @@ public final class MultiGroupRoutes implements ResponseContext {
             ResponseWriter.send(
                     exchange, Problem.GROUP_REQUIRED.response(SEVERAL + ": name one, as in --group orders", this));
         } else if (named.orElseThrow().rest().isEmpty() && groups.get().containsKey(group)) {
-            // The page of a group refers to files beside it, so its address needs the slash. A longer path gets here if
-            // the group has started a moment ago; with another slash it would name another key.
-            String query = exchange.getQueryString();
-            exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT);
-            exchange.getResponseHeaders()
-                    .put(Headers.LOCATION, GroupPath.prefix(group) + (query.isEmpty() ? "/" : "/?" + query));
-            exchange.endExchange();
+            // A longer path gets here if the group has started a moment ago; with another slash it would name another
+            // key.
+            Dashboard.redirectToPage(exchange, group);
         } else if (isOfMember(exchange) || !Addresses.isGroup(group)) {
             // A request of a member has shown no token, so it does not get the addresses of the nodes.
             ResponseWriter.send(exchange, Problem.NO_GROUP.response(GroupLocator.notStarted(group), this));

@@ -1,5 +1,6 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.GroupPath;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
@@ -7,6 +8,7 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
+import io.undertow.util.StatusCodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the web page of the cluster: at {@code /} to browsers, and its files below {@code /ui/}. All other requests go
- * to the next handler. The files are the same foreverybody, so they need no token; the page asks for one.
+ * to the next handler. The files are the same for everybody, so they need no token; the page asks for one.
  */
 public final class Dashboard implements HttpHandler {
     private static final String FILES = "/ui/";
@@ -81,9 +83,24 @@ public final class Dashboard implements HttpHandler {
         if (!method.equals(Methods.GET) && !method.equals(Methods.HEAD)) {
             return false;
         }
+        Optional<GroupPath> group = GroupPath.of(exchange.getRelativePath())
+                .filter(path -> path.rest().isEmpty() && GroupPath.isName(path.group()));
+        if (group.isPresent() && exchange.getAttachment(OTHER_INDEX) != null && wantsHtml(exchange)) {
+            redirectToPage(exchange, group.get().group());
+            return true;
+        }
         Optional<ApiResponse> file = name(exchange).map(name -> FOUND.computeIfAbsent(name, Dashboard::read));
         file.ifPresent(found -> ResponseWriter.send(exchange, isCached(exchange, found) ? notModified(found) : found));
         return file.isPresent();
+    }
+
+    /** Adds the slash to the address of a group, because its page refers to files beside it. */
+    public static void redirectToPage(HttpServerExchange exchange, String group) {
+        String query = exchange.getQueryString();
+        exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT);
+        exchange.getResponseHeaders()
+                .put(Headers.LOCATION, GroupPath.prefix(group) + (query.isEmpty() ? "/" : "/?" + query));
+        exchange.endExchange();
     }
 
     private static Optional<String> name(HttpServerExchange exchange) {

@@ -2,6 +2,8 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.cli.Flags;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -90,6 +93,22 @@ class DashboardTest {
         assertThat(response.headers().firstValue("X-Content-Type-Options")).hasValue("nosniff");
         assertThat(response.headers().firstValue("Referrer-Policy")).hasValue("no-referrer");
         assertThat(get(node, "/ui/index.html", "Accept", "*/*").body()).isEqualTo(response.body());
+    }
+
+    @Test
+    void the_published_address_of_a_group_leads_a_browser_to_its_page_without_a_token() throws Exception {
+        URI address = URI.create("http://localhost:" + FreePorts.next());
+        try (RaftGroups node = RaftGroups.start(NodeConfig.builder("shop", "A", Map.of("A", address))
+                .inMemory()
+                .tokens(directory.resolve("tokens"))
+                .build())) {
+            RaftNode orders = node.store("orders");
+
+            assertThat(get(orders, "", "Accept", BROWSER).headers().firstValue("Location"))
+                    .hasValue("/groups/orders/");
+            assertThat(get(orders, "/", "Accept", BROWSER).body()).startsWithIgnoringCase("<!doctype html>");
+            assertThat(get(orders, "", "Accept", "*/*").statusCode()).isEqualTo(401);
+        }
     }
 
     @Test
