@@ -25,6 +25,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
 import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
+import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.Codec;
 import io.undertow.server.HttpHandler;
@@ -83,7 +84,7 @@ public final class RaftGroups implements AutoCloseable {
          *
          * @param kind lower-case letters, digits, {@code -} and {@code _}
          * @param factory returns a new and empty state machine for the group with this name, whenever that starts here. Factories
-         *     are called one at a time, so leave slow work to {@link io.raftlite.replica.DurableStateMachine#open}
+         *     are called one at a time, so leave slow work to {@link DurableStateMachine#open}
          */
         public Builder kind(String kind, Function<String, ? extends StateMachine> factory) {
             if (!Addresses.isGroup(kind) || kind.equals(CatalogRoutes.STORE)) {
@@ -198,9 +199,14 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     private StateMachine machine(Function<String, ? extends StateMachine> factory, String group) {
+        StateMachine machine;
         synchronized (programCalls) {
-            return requireNonNull(factory.apply(group), "the factory returned null");
+            machine = requireNonNull(factory.apply(group), "the factory returned null");
         }
+        if (config.inMemory() && machine instanceof DurableStateMachine) {
+            admin().cannotStart(group, NodeBootstrap.DATABASE_IN_MEMORY);
+        }
+        return machine;
     }
 
     private Optional<NodeHandler> handler(String group) {
@@ -310,7 +316,7 @@ public final class RaftGroups implements AutoCloseable {
      * @param kind as given to the {@link Builder} at each of its nodes
      * @param nodes the ids or names of its first members; none for all nodes
      * @return whether the group has elected a leader within {@code wait}. Fails with a {@link io.raftlite.RaftException}, such as
-     *     {@code Rejected} if another group has that name
+     *     {@code Rejected} if another group has that name, or if this node is in memory and would have to run a database
      * @throws IllegalStateException if this node has no kind
      */
     public CompletableFuture<Boolean> create(String name, String kind, Set<String> nodes, Duration wait) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
+import io.raftlite.RaftException;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
 import io.raftlite.node.backup.Backup;
@@ -26,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -394,6 +396,28 @@ class DurableMachineTest {
         assertThatThrownBy(() -> RaftNode.start(config, new DurableSum(true)))
                 .isInstanceOf(NodeException.class)
                 .hasMessageContaining("needs a log on disk");
+    }
+
+    @Test
+    @Tag("long")
+    void a_node_in_memory_says_why_it_cannot_create_a_group_with_a_database() throws Exception {
+        NodeConfig config =
+                NodeConfig.builder("sum", "A", Map.of("A", address)).inMemory().build();
+        try (RaftGroups node = RaftGroups.builder(config)
+                .kind("sum", name -> name.equals("plain") ? new Sum() : new DurableSum(true))
+                .start()) {
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                assertThat(node.create("first", "sum", Set.of(), Duration.ofHours(1)))
+                        .failsWithin(Duration.ofMinutes(1))
+                        .withThrowableThat()
+                        .withCauseInstanceOf(RaftException.Rejected.class)
+                        .withMessageContaining("A cannot start first: a DurableStateMachine needs a log on disk");
+            }
+            assertThat(node.create("plain", "sum", Set.of(), Duration.ofMinutes(1))
+                            .join())
+                    .isTrue();
+            assertThat(node.deleteGroup("first", Duration.ofMinutes(1)).join()).isTrue();
+        }
     }
 
     @Test

@@ -51,6 +51,9 @@ import org.slf4j.LoggerFactory;
  * current members, and need not be the same as at the first start.
  */
 public final class NodeBootstrap {
+    public static final String DATABASE_IN_MEMORY =
+            "a DurableStateMachine needs a log on disk; configure --data instead of inMemory()";
+
     private static final Logger logger = LoggerFactory.getLogger(NodeBootstrap.class);
 
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
@@ -250,8 +253,7 @@ public final class NodeBootstrap {
             return Optional.empty();
         }
         if (config.inMemory()) {
-            throw new NodeException(
-                    "a DurableStateMachine needs a log on disk; configure --data instead of inMemory()");
+            throw new NodeException(DATABASE_IN_MEMORY);
         }
         return Optional.of(new NodeDatabase(config.name(), durable, config.data(), host.workers(), host.background()));
     }

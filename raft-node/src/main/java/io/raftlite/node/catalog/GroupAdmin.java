@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,6 +39,7 @@ import java.util.stream.Stream;
  */
 public final class GroupAdmin {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     /** During a slower read, the caller may have given up, and a group may have been deleted and created again. */
@@ -59,9 +61,12 @@ public final class GroupAdmin {
         }
     }
 
+    private record OpenCreate(String group, CompletableFuture<Boolean> result) {}
+
     private final CatalogGroup catalog;
     private final Predicate<String> isFixed;
     private final long firstIndex;
+    private final Set<OpenCreate> creates = ConcurrentHashMap.newKeySet();
 
     /** @param isFixed returns whether the node's program starts a group by itself, without the catalog */
     public GroupAdmin(CatalogGroup catalog, Predicate<String> isFixed, long firstIndex) {
@@ -116,6 +121,41 @@ public final class GroupAdmin {
         if (!Addresses.isGroup(kind)) {
             throw new IllegalArgumentException("a kind is named like a group, unlike '" + kind + "'");
         }
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        OpenCreate open = new OpenCreate(name, result);
+        creates.add(open);
+        var unused = submitCreate(target, kind, on, wait).whenComplete((isDone, failure) -> {
+            creates.remove(open);
+            if (failure == null) {
+                result.complete(isDone);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Reports a start of a group at this node that can never succeed. Unless the other members elect a leader soon, the creates of that
+     * group fail with the reason, instead of waiting for their timeout. The node repeats the start, so later creates learn of it too.
+     */
+    public void cannotStart(String group, String reason) {
+        Predicate<Catalog.State> isFounded =
+                state -> state.group(group).filter(GroupEntry::isFounded).isPresent();
+        var unused = catalog.await(isFounded, ELECTION_WAIT)
+                .thenAccept(state -> creates.forEach(open -> {
+                    if (open.group.equals(group) && !isFounded.test(state)) {
+                        open.result.completeExceptionally(new Rejected(
+                                Rejected.Reason.INVALID_CHANGE,
+                                state.name(catalog.status().self().value()) + " cannot start " + group + ": " + reason
+                                        + "; the group is listed until you delete it"));
+                    }
+                }));
+    }
+
+    private CompletableFuture<Boolean> submitCreate(
+            GroupTarget target, String kind, Collection<String> on, Duration wait) {
+        String name = target.name();
         return execute(
                 state -> hasNames(state, on),
                 state -> {
