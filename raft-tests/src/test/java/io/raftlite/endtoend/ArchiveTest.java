@@ -62,6 +62,8 @@ class ArchiveTest {
                         directory.resolve("data").toString(),
                         "--check"))
                 .contains("could start");
+        assertThat(run(installDirectory.resolve("bin/raft-node"), "certs", "--out", "certs", "A=localhost"))
+                .startsWith("java -jar 'a place/lib/raft-node.jar' --id A");
         assertThat(deadLinks(installDirectory.resolve("manual"))).isEmpty();
         SystemCommand.run("chmod", "-R", "u+w", installDirectory.toString());
     }

@@ -161,6 +161,7 @@ class ReadmeTest {
             process.awaitLine("what to try", line -> line.contains("--log-level info"));
             assertThat(process.text())
                     .contains("http://localhost:" + port)
+                    .contains(Jars.clientJar().toRealPath().toString())
                     .contains(directory.resolve("data").resolve("demo").toString());
             assertThat(process.terminate()).isZero();
             assertThat(process.text()).doesNotContain("[HEARTBEAT]", "became leader");

@@ -2,6 +2,7 @@ package io.raftlite.node.cli;
 
 import io.raftlite.common.Platform;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.demo.ProgramCommands;
 import io.raftlite.node.storage.ShellWord;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -164,14 +165,13 @@ final class CertsCommand {
                     .map(other -> other.getKey() + "=" + other.getValue())
                     .collect(Collectors.joining(","));
             boolean isLocal = Set.of("localhost", "127.0.0.1", "::1").containsAll(hosts.values());
-            commands.add(
-                    "java -jar raft-node/target/raft-node.jar --id " + ShellWord.of(id) + " --port " + address.getPort()
-                            + (isLocal ? "" : " --advertise " + address)
-                            + (isFirst ? "" : " --join https://RUNNING_NODE:5000")
-                            + (isFirst && !peers.isEmpty() ? " --peers " + ShellWord.of(peers) : "")
-                            + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
-                            + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
-                            + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));
+            commands.add(ProgramCommands.node() + " --id " + ShellWord.of(id) + " --port " + address.getPort()
+                    + (isLocal ? "" : " --advertise " + address)
+                    + (isFirst ? "" : " --join https://RUNNING_NODE:5000")
+                    + (isFirst && !peers.isEmpty() ? " --peers " + ShellWord.of(peers) : "")
+                    + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
+                    + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
+                    + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));
         });
         return commands;
     }

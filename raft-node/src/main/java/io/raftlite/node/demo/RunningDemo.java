@@ -115,8 +115,8 @@ public final class RunningDemo implements AutoCloseable {
         String endpoints = isDefaultPort
                 ? ""
                 : " -e " + demo.founders().stream().map(DemoNode::url).collect(Collectors.joining(","));
-        String client = "    java -jar raft-client/target/raft-client.jar" + endpoints;
-        String node = "    java -jar raft-node/target/raft-node.jar demo";
+        String client = "    " + ProgramCommands.client() + endpoints;
+        String node = "    " + ProgramCommands.node() + " demo";
         String port = isDefaultPort ? "" : " --port " + options.port();
         int page = controlPort(options.port());
         out.println();
