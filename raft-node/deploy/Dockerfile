@@ -6,7 +6,9 @@
 # Behind a load balancer, add --env RAFT_DRAIN=5s. The image has no drain time, because an image cannot set a stop timeout,
 # and without one, Docker kills a node after ten seconds.
 FROM eclipse-temurin:17-jre-jammy
-ADD raft-lite-*.tar.gz /tmp/raft-lite/
+# After an upgrade, the directory may also have the archives of earlier versions.
+ARG VERSION=1.4.0-SNAPSHOT
+ADD raft-lite-${VERSION}.tar.gz /tmp/raft-lite/
 RUN mv /tmp/raft-lite/* /opt/raft-lite \
     && mkdir /data \
     && chown 10001:10001 /data

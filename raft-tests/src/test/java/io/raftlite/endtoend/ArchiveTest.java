@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.common.Release;
 import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,13 +38,7 @@ class ArchiveTest {
 
     @Test
     void its_programs_run_where_it_was_unpacked() throws Exception {
-        Path target = Jars.root().resolve("raft-node/target");
-        Path archive;
-        try (Stream<Path> files = Files.list(target)) {
-            archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("the archive is missing: run mvn package"));
-        }
+        Path archive = Jars.root().resolve("raft-node/target/raft-lite-" + Release.version() + ".tar.gz");
         Path installDirectory = Files.createDirectory(directory.resolve("a place"));
         SystemCommand.run("tar", "-xzf", archive.toString(), "-C", installDirectory.toString(), "--strip-components=1");
         SystemCommand.run("chmod", "-R", "a-w", installDirectory.toString());
@@ -51,6 +46,9 @@ class ArchiveTest {
         assertThat(installDirectory.resolve("LICENSE")).isNotEmptyFile();
         assertThat(installDirectory.resolve("LIBRARIES.txt")).isNotEmptyFile();
         assertThat(installDirectory.resolve("deploy/raft-node.service")).isNotEmptyFile();
+        assertThat(installDirectory.resolve("deploy/Dockerfile"))
+                .content()
+                .contains("ARG VERSION=" + Release.version() + "\n");
         assertThat(run(installDirectory.resolve("bin/raft-client"), "--help")).contains("Usage");
         assertThat(run(
                         installDirectory.resolve("bin/raft-node"),
