@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import okhttp3.tls.HeldCertificate;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +44,8 @@ final class CertsCommand {
     static CommandSpec spec() {
         CommandSpec spec = CommandSpecs.command(
                 "Creates certificates for a trial of TLS: a CA, and files for each node and client.",
-                "ID=HOST is a node and the host of its address; a name alone is a client.");
+                "ID=HOST is a node and the host of its address; a name alone is a client.",
+                "ID=HOST,OTHER also has another name of the node, such as that of a load balancer.");
         spec.usageMessage()
                 .sortOptions(false)
                 .footer("", "Example: raft-node certs --out certs A=localhost B=localhost C=localhost client");
@@ -81,7 +83,7 @@ final class CertsCommand {
         return CommandLine.ExitCode.OK;
     }
 
-    /** Returns the host of each name; that of a client is empty. */
+    /** Returns the hosts of each name, separated by commas; a client has none. */
     private static Map<String, String> hosts(List<String> words) {
         Map<String, String> hosts = new LinkedHashMap<>();
         for (String word : words) {
@@ -96,7 +98,8 @@ final class CertsCommand {
             if (!Platform.fileName(name).equals(name)) {
                 throw new IllegalArgumentException("'" + name + "' cannot be the name of a file here: choose another");
             }
-            if (equals >= 0 && !host.matches("[A-Za-z0-9.-]+|[0-9a-fA-F:]+")) {
+            if (equals >= 0
+                    && !Stream.of(host.split(",", -1)).allMatch(one -> one.matches("[A-Za-z0-9.-]+|[0-9a-fA-F:]+"))) {
                 throw new IllegalArgumentException(
                         "'" + word + "' has no host: write a node as ID=HOST, such as A=10.0.0.1");
             }
@@ -122,13 +125,15 @@ final class CertsCommand {
         return created;
     }
 
-    private void sign(String name, String host) throws IOException, GeneralSecurityException {
-        List<String> hosts =
-                switch (host) {
-                    case "" -> List.of();
-                    case "localhost" -> List.of(host, "127.0.0.1", "::1");
-                    default -> List.of(host);
-                };
+    private void sign(String name, String hostList) throws IOException, GeneralSecurityException {
+        List<String> hosts = Stream.of(hostList.split(",", -1))
+                .flatMap(host -> switch (host) {
+                    case "" -> Stream.<String>empty();
+                    case "localhost" -> Stream.of(host, "127.0.0.1", "::1");
+                    default -> Stream.of(host);
+                })
+                .distinct()
+                .toList();
         write(directory, name, CertificateAuthority.issue(ca, name, hosts));
     }
 
@@ -149,7 +154,9 @@ final class CertsCommand {
      *
      * @param isFirst whether these are the first nodes of their cluster
      */
-    private static List<String> commands(Path directory, Map<String, String> hosts, boolean isFirst) {
+    private static List<String> commands(Path directory, Map<String, String> hostLists, boolean isFirst) {
+        Map<String, String> hosts = new LinkedHashMap<>(hostLists);
+        hosts.replaceAll((id, hostList) -> hostList.split(",", 2)[0]);
         Map<String, URI> addresses = new LinkedHashMap<>();
         hosts.forEach((id, host) -> {
             long before = addresses.keySet().stream()
@@ -165,10 +172,12 @@ final class CertsCommand {
                     .map(other -> other.getKey() + "=" + other.getValue())
                     .collect(Collectors.joining(","));
             boolean isLocal = Set.of("localhost", "127.0.0.1", "::1").containsAll(hosts.values());
+            String[] ownAndOthers = hostLists.getOrDefault(id, "").split(",", 2);
             commands.add(ProgramCommands.node() + " --id " + ShellWord.of(id) + " --port " + address.getPort()
                     + (isLocal ? "" : " --advertise " + address)
                     + (isFirst ? "" : " --join https://RUNNING_NODE:5000")
                     + (isFirst && !peers.isEmpty() ? " --peers " + ShellWord.of(peers) : "")
+                    + (ownAndOthers.length == 2 ? " --hosts " + ownAndOthers[1] : "")
                     + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
                     + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
                     + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));

@@ -65,6 +65,22 @@ class CertsCommandTest {
     }
 
     @Test
+    void a_certificate_can_also_name_a_load_balancer() throws Exception {
+        assertThat(issue(directory, "A=10.0.0.1,raft.example.com").get(0).getSubjectAlternativeNames())
+                .containsExactly(List.of(7, "10.0.0.1"), List.of(2, "raft.example.com"));
+    }
+
+    @Test
+    void the_printed_command_accepts_the_other_names() {
+        StringWriter text = new StringWriter();
+        PrintWriter lines = new PrintWriter(text);
+
+        NodeProgram.run(lines, lines, "certs", "--out", directory.toString(), "A=10.0.0.1,raft.example.com");
+
+        assertThat(text.toString()).contains("--advertise https://10.0.0.1:5000 --hosts raft.example.com ");
+    }
+
+    @Test
     void each_ca_has_a_name_of_its_own() throws Exception {
         X509Certificate first = issue(directory.resolve("first"), "client").get(0);
         X509Certificate second = issue(directory.resolve("second"), "client").get(0);
