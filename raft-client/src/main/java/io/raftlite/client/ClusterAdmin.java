@@ -550,7 +550,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Moves a member of a created group to another node. The old node may be down. The opposite move cancels one that is in
+     * Moves a member of a run-time group to another node. The old node may be down. The opposite move cancels one that is in
      * progress.
      *
      * @return whether the new node has the vote of the old one within {@code wait}
@@ -560,7 +560,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Plans the fewest moves that spread the voters of each created group over the zones, and then give all nodes equally many
+     * Plans the fewest moves that spread the voters of each run-time group over the zones, and then give all nodes equally many
      * groups. It changes nothing. Each group keeps its number of voters, and goes only to nodes that respond, can run its kind,
      * and have the disk space.
      */
@@ -569,7 +569,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Plans the moves that take the votes of a node in created groups to other nodes, by the rules of {@link #planRebalance}. It
+     * Plans the moves that take the votes of a node in run-time groups to other nodes, by the rules of {@link #planRebalance}. It
      * changes nothing. The node may be down. {@link #removeNode} makes these moves, and then removes the node.
      */
     public MovePlan planRemoval(String node) {
@@ -577,7 +577,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Removes a node from all groups, and from the cluster. Its votes in created groups move to other nodes first, so these groups
+     * Removes a node from all groups, and from the cluster. Its votes in run-time groups move to other nodes first, so these groups
      * keep their number of voters unless no node can take them, or this is {@link #forced()}. The node may be down. After a failure,
      * call this again to continue.
      *
@@ -627,7 +627,7 @@ public final class ClusterAdmin {
     }
 
     /**
-     * Deletes a created group with its data, if it exists. A node that is down deletes its data when it is back. Each node
+     * Deletes a run-time group with its data, if it exists. A node that is down deletes its data when it is back. Each node
      * keeps the files in its trash for up to a day, or until {@link #purgeGroup}.
      *
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param unreachable the nodes that have not responded. A group is missing if the catalog lacks it and only these nodes have it
  */
 public record Groups(List<Group> all, List<Leftover> leftovers, List<Leftover> orphans, List<URI> unreachable) {
-    /** The name of the group that lists those which were created at run time. Its members are the nodes of the cluster. */
+    /** The name of the group that lists the run-time groups. Its members are the nodes of the cluster. */
     public static final String CATALOG = "_catalog";
 
     /**
@@ -29,7 +29,7 @@ public record Groups(List<Group> all, List<Leftover> leftovers, List<Leftover> o
     /**
      * A group.
      *
-     * @param kind that of its state machine if it was created at run time; {@code _catalog} for the catalog; else empty
+     * @param kind that of its state machine if it is a run-time group; {@code _catalog} for the catalog; else empty
      * @param members its voters and learners, without its standbys
      * @param move the move that is in progress
      * @param standbys the nodes that keep a copy of it, and are not meant to vote

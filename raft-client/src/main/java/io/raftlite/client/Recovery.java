@@ -37,7 +37,7 @@ public record Recovery(
     /**
      * The plan for one group.
      *
-     * @param kind the kind of a group that was created at run time; empty for any other
+     * @param kind the kind of a run-time group; empty for any other
      * @param cluster the cluster id with which it continues; empty if it does not
      * @param source the node with the most complete copy; empty if there is none
      * @param lastIndex the last entry of that copy

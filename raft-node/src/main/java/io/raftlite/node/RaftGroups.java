@@ -61,7 +61,7 @@ import java.util.function.Supplier;
  * <p>Thread-safe. The methods block while they read a disk.
  */
 public final class RaftGroups implements AutoCloseable {
-    /** The settings of a node with groups that are created at run time, or with pages of the application. */
+    /** The settings of a node with run-time groups, or with pages of the application. */
     public static final class Builder {
         private final NodeConfig config;
         private final Map<String, Function<String, ? extends StateMachine>> kinds = new TreeMap<>();
@@ -101,7 +101,7 @@ public final class RaftGroups implements AutoCloseable {
             return this;
         }
 
-        /** Sets what is called when a group of a kind has started here. It runs on a thread of the node, and must not block. */
+        /** Sets what is called when a run-time group has started here. It runs on a thread of the node, and must not block. */
         public Builder onStart(BiConsumer<String, RaftNode> listener) {
             onStart = requireNonNull(listener, "listener");
             return this;
@@ -353,7 +353,7 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * Moves a member of a group that was {@linkplain #create created}. The new node catches up, and takes the vote of the old one,
+     * Moves a member of a {@linkplain #create run-time group}. The new node catches up, and takes the vote of the old one,
      * which then deletes its data. The old node may be down. The opposite move cancels one that is in progress.
      *
      * @return whether the move was done within {@code wait}
@@ -363,7 +363,7 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     /**
-     * Deletes a group that was {@linkplain #create created}, with its data at every node. A node that is down does so when it is back.
+     * Deletes a {@linkplain #create run-time group}, with its data at every node. A node that is down does so when it is back.
      * Each node keeps the files in its trash for up to a day, or until {@link #purge}.
      *
      * @return whether so many members have deleted it within {@code wait} that the others can never serve it again

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>More fields may follow the cluster's id. A restore of a directory chooses among its files by them:
  *
  * <pre>
- *   group=ID               the id of a group that was created at run time
+ *   group=ID               the id of a run-time group
  *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
  *   recoveries=N, incarnations=N,N   connect a log with its past
  *   keys=BASE64URL         16 bytes for each recent idempotency key, for a log that begins with this backup

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param logId since release 1.2; a recovery changes it
  * @param index the last index in the content; since release 1.1
  * @param time by the clock of the node; since release 1.2
- * @param group the id of a group that was created at run time; since release 1.3, like all that follow
+ * @param group the id of a run-time group; since release 1.3, like all that follow
  * @param logTimeMillis the log time at {@code index}
  * @param catalogLogId the log of the node's catalog
  * @param catalogIndex how far the node had applied the catalog

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node's copy of the catalog, which has the groups that were created at run time.
+ * One node's copy of the catalog, which has the run-time groups.
  *
  * @param index the last index of the catalog's log that the copy reflects
  * @param unlisted the run-time groups of which the node has data, although the catalog does not list them

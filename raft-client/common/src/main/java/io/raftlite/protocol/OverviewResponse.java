@@ -43,7 +43,7 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
     /**
      * A group.
      *
-     * @param id empty unless it was created at run time
+     * @param id empty unless it is a run-time group
      * @param kind empty for a fixed group
      * @param bytes the size of its largest copy; 0 if that is unknown
      * @param tolerates how many more voters may fail; negative if it has no quorum
@@ -56,7 +56,7 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
             long tolerates,
             List<Replica> replicas,
             Optional<Move> move) {
-        /** Returns whether it was created at run time. Only such a group can be moved. */
+        /** Returns whether it is a run-time group. Only such a group can be moved. */
         public boolean isCreated() {
             return !id.isEmpty();
         }

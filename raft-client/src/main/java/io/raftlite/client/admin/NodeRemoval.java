@@ -215,7 +215,7 @@ public final class NodeRemoval {
         return left;
     }
 
-    /** Adds the new node to the catalog, unless it is a member already: only members start created groups. */
+    /** Adds the new node to the catalog, unless it is a member already: only members start run-time groups. */
     private Groups.Node join(Group catalog, String id, URI address) {
         Optional<Groups.Node> known = at(catalog, address);
         if (known.equals(find(catalog, old))) {
@@ -242,7 +242,7 @@ public final class NodeRemoval {
         return groups().stream().filter(Group::isCatalog).findAny().flatMap(catalog -> at(catalog, address));
     }
 
-    /** Returns a move for each created group in which the old node is a member, and the new one has no vote yet. */
+    /** Returns a move for each run-time group in which the old node is a member, and the new one has no vote yet. */
     private MovePlan movesTo(Groups.Node target, List<Group> groups) {
         List<MovePlan.Move> moves = groups.stream()
                 .filter(group -> isCreated(group) && find(group, old).isPresent() && !isVoter(group, target.id()))
@@ -335,7 +335,7 @@ public final class NodeRemoval {
         }
     }
 
-    /** Returns whether a group needs another round. The old node may return to a created group, or to its name. */
+    /** Returns whether a group needs another round. The old node may return to a run-time group, or to its name. */
     private boolean remains(Group group) {
         if (!isCreated(group)) {
             return !seen.contains(group.name());

@@ -88,7 +88,7 @@ public final class GroupAdmin {
         return nodes;
     }
 
-    /** Returns the names of all groups in this node's copy of the catalog: the created ones, the fixed ones, and the catalog's own. */
+    /** Returns the names of all groups in this node's copy of the catalog: the run-time ones, the fixed ones, and the catalog's own. */
     public SortedSet<String> names() {
         Catalog.State state = catalog.state();
         SortedSet<String> names = new TreeSet<>(state.groups().keySet());

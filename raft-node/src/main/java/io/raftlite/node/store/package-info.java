@@ -1,5 +1,5 @@
 /**
- * The key-value store as an application of {@link io.raftlite.node.RaftNode}: its routes, and its memory limits.
+ * The routes and memory limits of the key-value store. It uses the node's internal types, so it is no model for an application.
  *
  * <pre>
  *   {@link StoreMachine}    the state machine with memory limits: {@link StoreCapacity}, {@link ClientQuotas}
