@@ -383,7 +383,7 @@
             </build>
         </profile>
         <profile>
-            <!-- Explores further, to the depths that .github/docs/exploration.md names: minutes, and a heap of up to 6 GiB. -->
+            <!-- Explores further, to the depths that raft-node/docs/internals/exploration.md names: minutes, and a heap of up to 6 GiB. -->
             <id>exhaustive</id>
             <properties>
                 <tests.tags>!(${tests.special})</tests.tags>

@@ -1,4 +1,4 @@
-# Alerts for the metrics of raft-node, which docs/metrics.md explains. "page" needs somebody now, "ticket" within days.
+# Alerts for the metrics of raft-node, which docs/reference/metrics.md explains. "page" needs somebody now, "ticket" within days.
 # On nodes with groups, names end with "/GROUP". Alerts about a node cut that off, so that they fire once.
 # The name of a cluster may have a slash of its own, so they join both names in "member", and cut only if both end that way.
 groups:

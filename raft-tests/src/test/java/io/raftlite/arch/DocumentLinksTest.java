@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Follows the links of all documents, to files and to headings. */
 class DocumentLinksTest {
     private static final Path ROOT = Path.of("..");
+    private static final Path MANUAL = ROOT.resolve("raft-node/docs");
     private static final Pattern CODE = Pattern.compile("^ *```.*?^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
@@ -38,8 +39,9 @@ class DocumentLinksTest {
     }
 
     private static List<Path> documents() throws IOException {
-        try (Stream<Path> files = Files.find(ROOT, 3, (file, attributes) -> isDocument(file))) {
-            List<Path> documents = files.toList();
+        try (Stream<Path> near = Files.find(ROOT, 3, (file, attributes) -> isDocument(file));
+                Stream<Path> manual = Files.find(MANUAL, 2, (file, attributes) -> isDocument(file))) {
+            List<Path> documents = Stream.concat(near, manual).distinct().toList();
             assertThat(documents).hasSizeGreaterThan(1);
             return documents;
         }

@@ -16,10 +16,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the tests named in {@code .github/docs/field-bugs.md} exist. */
+/** Checks that the tests named in {@code raft-node/docs/internals/field-bugs.md} exist. */
 final class FieldBugsTest {
     private static final int LAST = 36;
-    private static final Path TABLE = Path.of("../.github/docs/field-bugs.md");
+    private static final Path TABLE = Path.of("../raft-node/docs/internals/field-bugs.md");
     private static final Pattern ROW = Pattern.compile("\\| (\\d+)[a-z]? \\|(.*)\\|(.*)\\|(.*)\\|");
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
     private static final String CANNOT = "Cannot occur";

@@ -37,7 +37,7 @@ final class LayersTest {
 
     /** Returns the packages of the diagram, in the order in which one reads it. */
     private static List<String> diagram() throws IOException {
-        return Files.readAllLines(Path.of("../raft-node/docs/architecture.md")).stream()
+        return Files.readAllLines(Path.of("../raft-node/docs/internals/architecture.md")).stream()
                 .filter(line -> line.startsWith("│"))
                 .flatMap(line -> Stream.of(line.split("│", -1)[3].strip().split(" +", -1)))
                 .toList();

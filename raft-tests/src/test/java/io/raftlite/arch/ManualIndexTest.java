@@ -20,35 +20,35 @@ class ManualIndexTest {
 
     @ParameterizedTest
     @CsvSource({
-        "multi-Raft, groups.md",
-        "shard, groups.md",
-        "TTL, http-api.md",
-        "backpressure, http-api.md",
-        "WAL, disk-format.md",
-        "failover, maintenance.md",
-        "high availability, maintenance.md",
-        "split brain, maintenance.md",
-        "quorum, maintenance.md",
-        "distributed lock, coordination.md",
-        "service discovery, coordination.md",
-        "mutual TLS, security.md",
-        "troubleshooting, troubleshooting.md",
-        "fsync, platforms.md",
-        "throughput, performance.md",
-        "timeout, configuration.md"
+        "multi-Raft, reference/groups.md",
+        "shard, reference/groups.md",
+        "TTL, reference/http-api.md",
+        "backpressure, reference/http-api.md",
+        "WAL, internals/disk-format.md",
+        "failover, reference/maintenance.md",
+        "high availability, reference/maintenance.md",
+        "split brain, reference/maintenance.md",
+        "quorum, reference/maintenance.md",
+        "distributed lock, reference/coordination.md",
+        "service discovery, reference/coordination.md",
+        "mutual TLS, reference/security.md",
+        "troubleshooting, reference/troubleshooting.md",
+        "fsync, reference/platforms.md",
+        "throughput, reference/performance.md",
+        "timeout, reference/configuration.md"
     })
     void a_search_term_leads_to_a_page_that_uses_it(String term, String page) throws IOException {
         Pattern word = Pattern.compile("\\b" + term + "(s|ing)?\\b", Pattern.CASE_INSENSITIVE);
 
         assertThat(targets(INDEX, word)).as("the index").contains(page);
-        assertThat(targets("glossary.md", word)).as("the glossary").contains(page);
+        assertThat(targets("reference/glossary.md", word)).as("the glossary").contains(page);
         assertThat(word.matcher(read(page)).find()).as("%s uses %s", page, term).isTrue();
     }
 
     @Test
     void the_index_lists_every_page() throws IOException {
-        try (Stream<Path> files = Files.list(MANUAL)) {
-            List<String> pages = files.map(file -> file.getFileName().toString())
+        try (Stream<Path> files = Files.walk(MANUAL)) {
+            List<String> pages = files.map(ManualIndexTest::name)
                     .filter(name -> name.endsWith(".md") && !name.equals(INDEX))
                     .toList();
 
@@ -61,8 +61,12 @@ class ManualIndexTest {
         return LINK.matcher(read(page))
                 .results()
                 .filter(link -> text.matcher(link.group(1)).find())
-                .map(link -> link.group(2))
+                .map(link -> name(MANUAL.resolve(page).resolveSibling(link.group(2))))
                 .toList();
+    }
+
+    private static String name(Path page) {
+        return MANUAL.normalize().relativize(page.normalize()).toString().replace('\\', '/');
     }
 
     private static String read(String page) throws IOException {

@@ -1,5 +1,5 @@
 /**
- * How long the hot paths take, measured by JMH, and what a state on disk costs; {@code raft-node/docs/performance.md} says how to
+ * How long the hot paths take, measured by JMH, and what a state on disk costs; {@code raft-node/docs/reference/performance.md} says how to
  * run them.
  */
 @NullMarked

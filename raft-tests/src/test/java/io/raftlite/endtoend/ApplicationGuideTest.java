@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs of the guide for applications, each in its own process, and kills one of them. */
 @Tag("long")
 class ApplicationGuideTest {
-    private static final String GUIDE = "raft-node/docs/your-application.md";
+    private static final String GUIDE = "raft-node/docs/reference/your-application.md";
 
     @TempDir
     Path directory;

@@ -49,7 +49,7 @@ class BankMachinesTest {
     }
 
     private static List<String> page() throws IOException {
-        return Readme.read("raft-node/docs/state-on-disk.md").blocks("java");
+        return Readme.read("raft-node/docs/reference/state-on-disk.md").blocks("java");
     }
 
     private Supplier<StateMachine> machine(String name, List<String> sources) throws IOException {

@@ -26,7 +26,10 @@ final class Banks {
     Banks(Path directory) throws IOException {
         this.directory = directory;
         this.programs = JavaPrograms.compile(
-                Readme.read("raft-node/docs/state-on-disk.md").onPorts(ports).blocks("java"), directory);
+                Readme.read("raft-node/docs/reference/state-on-disk.md")
+                        .onPorts(ports)
+                        .blocks("java"),
+                directory);
     }
 
     static TypedClient<Request, Long> bank(RaftClient client) {

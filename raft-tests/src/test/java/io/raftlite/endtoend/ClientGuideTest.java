@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the examples in the client's manual. */
 class ClientGuideTest {
-    private static final String GUIDE = "raft-node/docs/client.md";
+    private static final String GUIDE = "raft-node/docs/reference/client.md";
 
     @TempDir
     Path directory;

@@ -63,7 +63,7 @@ class EmergenciesTest {
     @BeforeEach
     void prepare() throws Exception {
         programs = JavaPrograms.compile(
-                Readme.read("raft-node/docs/state-on-disk.md").blocks("java"), directory);
+                Readme.read("raft-node/docs/reference/state-on-disk.md").blocks("java"), directory);
         tool("certs --out certs A=localhost B=localhost C=localhost D=localhost E=localhost");
         List<String> token = tool("token --name ops --role admin").lines().stream()
                 .filter(line -> !line.contains(" line "))

@@ -49,7 +49,7 @@ class FromZooKeeperOrEtcdTest {
 
     @BeforeAll
     static void start() throws Exception {
-        page = Readme.read("raft-node/docs/from-zookeeper-or-etcd.md");
+        page = Readme.read("raft-node/docs/reference/from-zookeeper-or-etcd.md");
         JavaPrograms.compile(page.blocks("java"), directory);
         examples = new URLClassLoader(new URL[] {directory.toUri().toURL()}, RaftClient.class.getClassLoader());
         Files.writeString(

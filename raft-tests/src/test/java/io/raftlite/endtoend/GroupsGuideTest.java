@@ -37,7 +37,7 @@ class GroupsGuideTest {
 
     @Test
     void both_groups_continue_when_the_leader_of_one_is_killed() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/groups.md").onPorts(ports);
+        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
         Counters.IDS.forEach(id -> nodes.put(id, programs.run("Shop", id)));
         List<URI> endpoints = ports.stream()
@@ -71,7 +71,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void counters_in_32_parts_survive_the_end_of_all_nodes() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/groups.md").onPorts(ports);
+        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
         nodes.put("A", programs.run("Visits", "A", "/home", "/shop", "/home"));
         nodes.put("B", programs.run("Visits", "B"));
@@ -89,7 +89,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void stores_are_created_moved_and_deleted_by_the_commands_and_over_http() throws Exception {
-        follow(Readme.read("raft-node/docs/groups.md").onPorts(ports).section("Groups at run time"));
+        follow(Readme.read("raft-node/docs/reference/groups.md").onPorts(ports).section("Groups at run time"));
 
         List<String> remove = List.of("members", "remove", "C", "--yes");
         run(remove, Optional.empty());
@@ -101,7 +101,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void a_cluster_with_zones_grows_and_shrinks_and_then_says_what_its_groups_tolerate() throws Exception {
-        follow(Readme.read("raft-node/docs/placement.md").onPorts(ports));
+        follow(Readme.read("raft-node/docs/reference/placement.md").onPorts(ports));
 
         RunningProcess removal = client(List.of("members", "remove", "C", "--yes"));
 
@@ -148,7 +148,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void a_program_creates_a_tenant_and_a_dead_node_is_replaced_in_all_groups() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/groups.md").onPorts(ports);
+        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
         String joining = guide.blocks("java")
                 .get(0)
                 .replace("Tenants", "Joining")

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * as shown.
  */
 class GuideTest {
-    private static final String GUIDE = "raft-node/docs/testing-your-state-machine.md";
+    private static final String GUIDE = "raft-node/docs/reference/testing-your-state-machine.md";
 
     @TempDir
     Path directory;

@@ -38,12 +38,12 @@ class MaintenanceGuideTest {
 
     @Test
     void a_cluster_is_started_restarted_replaced_restored_and_recovered() throws Exception {
-        follow("raft-node/docs/maintenance.md", "http");
+        follow("raft-node/docs/reference/maintenance.md", "http");
     }
 
     @Test
     void a_cluster_is_secured() throws Exception {
-        follow("raft-node/docs/security.md", "https");
+        follow("raft-node/docs/reference/security.md", "https");
     }
 
     private void follow(String page, String scheme) throws Exception {

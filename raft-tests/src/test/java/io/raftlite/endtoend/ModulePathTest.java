@@ -69,7 +69,7 @@ class ModulePathTest {
     }
 
     private static String declaration() throws Exception {
-        return Readme.read("raft-node/docs/platforms.md")
+        return Readme.read("raft-node/docs/reference/platforms.md")
                 .section("The module path")
                 .blocks("java")
                 .get(0);

@@ -139,7 +139,7 @@ class OlderLibrariesTest {
 
     @Test
     void the_manual_has_the_tested_versions() throws IOException {
-        String manual = Files.readString(Path.of("../raft-node/docs/platforms.md"));
+        String manual = Files.readString(Path.of("../raft-node/docs/reference/platforms.md"));
 
         assertThat(MINIMUM.split(" ", -1))
                 .filteredOn(jar -> !jar.startsWith("jboss-threads") && !jar.startsWith("logback-core"))

@@ -168,7 +168,7 @@ class OneAddressTest {
 
     private void startBalancer(String program, RealCluster cluster, boolean hasTls) throws Exception {
         int port = FreePorts.next();
-        List<String> blocks = Readme.read("raft-node/docs/networks.md")
+        List<String> blocks = Readme.read("raft-node/docs/reference/networks.md")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks(program);
         String settings = blocks.get(0);

@@ -49,7 +49,7 @@ final class Readme {
     /** Reads the README and all pages of the manual. */
     static List<Readme> all() throws IOException {
         List<Readme> pages = new ArrayList<>(List.of(read()));
-        try (Stream<Path> files = Files.list(Jars.root().resolve("raft-node/docs"))) {
+        try (Stream<Path> files = Files.walk(Jars.root().resolve("raft-node/docs"))) {
             for (Path page : files.filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList()) {

@@ -87,7 +87,7 @@ class RollingRestartTest {
         DeployFilesTest.require("haproxy", "it is a package of most systems");
         start("--drain", "5s");
         int port = FreePorts.next();
-        String settings = Readme.read("raft-node/docs/networks.md")
+        String settings = Readme.read("raft-node/docs/reference/networks.md")
                 .onPorts(cluster.names().stream().map(cluster::port).toList())
                 .blocks("haproxy")
                 .get(0)

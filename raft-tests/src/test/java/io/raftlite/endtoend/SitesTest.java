@@ -147,7 +147,7 @@ class SitesTest {
 
     /** The standby restarts with the flags that it had, as if its operator had forgotten them. */
     private void recoverAsTheManualSays() throws Exception {
-        for (Readme.Line line : Readme.read("raft-node/docs/networks.md")
+        for (Readme.Line line : Readme.read("raft-node/docs/reference/networks.md")
                 .section("A standby in another region")
                 .shellLines()) {
             type(line.words().stream().skip(1).toArray(String[]::new));

@@ -53,7 +53,7 @@ class SpringBootTest {
 
     @BeforeAll
     static void choose() throws IOException, InterruptedException {
-        page = Readme.read("raft-node/docs/spring-boot.md").onPorts(List.of(PORT));
+        page = Readme.read("raft-node/docs/reference/spring-boot.md").onPorts(List.of(PORT));
         List<Path> chosen = chosen(page.blocks("xml").get(0));
         List<String> names = chosen.stream().map(SpringBootTest::artifact).toList();
         List<String> path = new ArrayList<>(List.of(directory.toString()));

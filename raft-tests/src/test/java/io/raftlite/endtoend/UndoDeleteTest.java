@@ -44,7 +44,7 @@ class UndoDeleteTest {
         List<Integer> ports =
                 new ArrayList<>(cluster.names().stream().map(cluster::port).toList());
         ports.addAll(FreePorts.find(1));
-        blocks = Readme.read("raft-node/docs/groups.md")
+        blocks = Readme.read("raft-node/docs/reference/groups.md")
                 .onPorts(ports)
                 .section("Undo a delete")
                 .blocks("sh");

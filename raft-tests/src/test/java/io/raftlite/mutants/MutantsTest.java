@@ -123,7 +123,7 @@ class MutantsTest {
 
     @Test
     void every_deliberate_fault_is_in_the_document() throws IOException {
-        String document = Files.readString(Path.of("../.github/docs/exploration.md"));
+        String document = Files.readString(Path.of("../raft-node/docs/internals/exploration.md"));
 
         assertThat(Mutants.all())
                 .extracting(mutant -> "| " + mutant.name() + " | " + mutant.breaks() + " | ")

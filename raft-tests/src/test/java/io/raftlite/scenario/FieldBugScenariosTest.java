@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Schedules that broke other implementations: see {@code .github/docs/field-bugs.md}. */
+/** Schedules that broke other implementations: see {@code raft-node/docs/internals/field-bugs.md}. */
 class FieldBugScenariosTest {
     private static final int LINKS = 6;
 

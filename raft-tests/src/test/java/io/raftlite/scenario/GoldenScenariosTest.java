@@ -23,12 +23,12 @@ import org.junit.jupiter.api.TestFactory;
  */
 class GoldenScenariosTest {
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
-    private static final Path MANUAL = Path.of("../raft-node/docs/scenarios.md");
+    private static final Path MANUAL = Path.of("../raft-node/docs/internals/scenarios.md");
     private static final boolean REWRITES = Boolean.getBoolean("raft.scenarios.rewrite");
     private static final Pattern EXAMPLE = Pattern.compile("```scenario\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TABLE_ROW = Pattern.compile("(?m)^\\| `([a-z-]+)");
     private static final Pattern INDEX_ROW =
-            Pattern.compile("\\(\\.\\./\\.\\./raft-tests/src/test/resources/scenarios/([^)]+)\\)");
+            Pattern.compile("\\(\\.\\./\\.\\./\\.\\./raft-tests/src/test/resources/scenarios/([^)]+)\\)");
 
     @TestFactory
     Stream<DynamicTest> each_scenario_gives_its_expected_transcript() throws IOException {

@@ -107,7 +107,9 @@ class LifecycleFaultsTest {
 
     @Test
     void the_document_lists_every_excuse() {
-        assertThat(Path.of("../.github/docs/simulation.md")).content().contains(names("| `", LifecycleExcuse.values()));
+        assertThat(Path.of("../raft-node/docs/internals/simulation.md"))
+                .content()
+                .contains(names("| `", LifecycleExcuse.values()));
     }
 
     private static List<String> names(String prefix, Object[] kinds) {

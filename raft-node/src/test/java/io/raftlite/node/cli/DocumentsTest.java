@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the documents of this module match the program. */
 class DocumentsTest {
-    private static final Path DOCUMENTS = Path.of("docs");
+    private static final Path DOCUMENTS = Path.of("docs", "reference");
 
     /** Returns the rows of all tables whose first cell is code: their cells, stripped. */
     private static List<List<String>> rows(String document) throws IOException {

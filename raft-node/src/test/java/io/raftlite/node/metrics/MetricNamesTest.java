@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares what the documents say about metrics with the metrics. */
 class MetricNamesTest {
-    private static final Path DOCUMENT = Path.of("docs", "metrics.md");
+    private static final Path DOCUMENT = Path.of("docs", "reference", "metrics.md");
 
     private static final Pattern NAME = Pattern.compile("\\b(raft|process|jvm)_\\w+");
 
