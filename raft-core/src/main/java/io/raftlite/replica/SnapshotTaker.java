@@ -25,8 +25,9 @@ import org.slf4j.MarkerFactory;
  * Decides when a replica takes a snapshot, and controls the steps: the applier's thread captures the state, the storage
  * writes it, and the core then truncates the log. One at a time.
  *
- * <p>A snapshot is due after a fixed number of bytes of entries, but at least half the size of the last snapshot, so
- * that writing snapshots never costs more than twice as much as writing the log. After a failure, the next attempt
+ * <p>A snapshot is due after a fixed number of bytes of entries, but at least two thirds of the size of the last snapshot. So
+ * writing snapshots costs at most one and a half times as much as writing the log. The last third is for the entries that come while
+ * the next snapshot is written, so that the log takes about as much space as one snapshot. After a failure, the next attempt
  * waits for as many bytes again. A snapshot from which the state was restored counts as the last one.
  */
 final class SnapshotTaker {
@@ -131,7 +132,7 @@ final class SnapshotTaker {
     }
 
     boolean isDue() {
-        long enough = Math.max(config.snapshotBytes(), lastSizeBytes / 2);
+        long enough = Math.max(config.snapshotBytes(), lastSizeBytes * 2 / 3);
         return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && appliedBytes >= enough));
     }
 

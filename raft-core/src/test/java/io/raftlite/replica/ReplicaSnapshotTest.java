@@ -49,13 +49,13 @@ class ReplicaSnapshotTest {
     }
 
     @Test
-    void next_snapshot_waits_until_half_the_size_of_the_last_was_applied() {
+    void next_snapshot_waits_until_two_thirds_of_the_size_of_the_last_was_applied() {
         TestReplica server = TestReplica.leader(config().snapshotBytes(100).build(), storage);
         server.submit("x".repeat(10_000));
         server.run();
         assertThat(server.replica.status().snapshot()).isEqualTo(new EntryId(2, 1));
 
-        server.submit("x".repeat(4_000));
+        server.submit("x".repeat(6_000));
         server.run();
         assertThat(server.replica.status().snapshot()).isEqualTo(new EntryId(2, 1));
         server.submit("x".repeat(1_000));

@@ -31,7 +31,7 @@ class SnapshotSizeTest {
         TestReplica after = restarted(2, storage);
         after.replica.campaign();
         after.run();
-        ignore(after.submit("x".repeat(4_000)));
+        ignore(after.submit("x".repeat(6_000)));
         after.run();
         assertThat(after.replica.status().snapshot()).isEqualTo(new EntryId(2, 1));
         ignore(after.submit("x".repeat(1_000)));
