@@ -1,13 +1,13 @@
 # Three nodes on three machines: kubectl apply -f kubernetes.yaml
 # Programs in the same namespace reach them at http://raft-lite:5000
-# After a change of the image or a setting, apply the file again. Then restart the pods, each only while all members are up:
+# These nodes have no TLS, tokens or backups: kustomization.yaml adds them. Neither form has run on a real cluster.
+# After a change of the image or a setting, apply the file again; with "apply -k" if you have used that, or TLS and tokens
+# are gone. Then restart the pods, each only while all members are up:
 #   for pod in $(kubectl get pods -l app=raft-lite -o name); do
 #       kubectl exec "$pod" -- raft-client health --all --wait 10m && kubectl delete "$pod" || break
 #   done
-# If a majority of the volumes is lost, see "Recover from a lost majority" in the manual:
-#   kubectl exec raft-lite-1 -- raft-client recover --lost raft-lite-0,raft-lite-2
 # For groups, add RAFT_GROUPS with the value "true" to env before the first start. Then run "raft-client groups rebalance --yes"
-# after scaling up. To scale down, see "As a service" in the manual.
+# after scaling up. docs/reference/kubernetes.md says how to scale down, and what to do if a machine or a majority is lost.
 apiVersion: v1
 kind: Service
 metadata:
@@ -110,9 +110,11 @@ spec:
                   RAFT_ZONE=$(cat /data/zone)
                   export RAFT_ZONE
               fi
-              # The first three nodes found the cluster. Later ones join it, and join it again if they have left.
+              service=${RAFT_ADVERTISE%%:*}://raft-lite:5000
+              # The first three nodes bootstrap the cluster. Later ones join it, and join it again if they have left.
+              # With TLS and a share of a processor, the client needs some seconds.
               is_left_out() {
-                  members=$(RAFT_ENDPOINTS=http://raft-lite:5000 RAFT_GROUP=$1 raft-client members --timeout 1s 2>/dev/null) &&
+                  members=$(RAFT_ENDPOINTS=$service RAFT_GROUP=$1 raft-client members --timeout 8s 2>/dev/null) &&
                       ! echo "$members" | grep -q "^$RAFT_ID "
               }
               case $RAFT_ID in
@@ -125,7 +127,7 @@ spec:
                       ;;
               esac
               unset RAFT_PEERS
-              export RAFT_JOIN=http://raft-lite:5000
+              export RAFT_JOIN=$service
               rejoin() {
                   export RAFT_ENDPOINTS=$RAFT_JOIN RAFT_GROUP=$1
                   until raft-client members | grep "^$RAFT_ID " ||

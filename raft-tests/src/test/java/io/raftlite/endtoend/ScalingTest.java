@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ScalingTest {
     private static final Pattern SCRIPT = Pattern.compile("- \\|\n((?: {14}.*\n)+)");
     private static final Pattern STARTUP_PROBE = Pattern.compile("startupProbe:\\s+httpGet:\\s+path: (\\S+)");
+    private static final Pattern VARIABLE = Pattern.compile("- name: (RAFT_\\w+)\\s+value: ([/$]\\S+)");
     private static final int FOUNDERS = 3;
 
     @TempDir
@@ -41,6 +42,9 @@ class ScalingTest {
     private final Map<Integer, RunningProcess> pods = new HashMap<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private boolean hasGroups;
+
+    /** The variables that the secured form adds; empty for the plain one. */
+    private final Map<String, String> secured = new HashMap<>();
 
     /** The pod to which the service leads. */
     private int service;
@@ -73,15 +77,15 @@ class ScalingTest {
     }
 
     private String url(int pod) {
-        return "http://localhost:" + ports.get(pod);
+        return (secured.isEmpty() ? "http" : "https") + "://localhost:" + ports.get(pod);
     }
 
     private RunningProcess run(String script, int pod) throws IOException {
-        Path data = Files.createDirectories(directory.resolve("pod-" + pod));
+        Path data = Files.createDirectories(directory.resolve("raft-lite-" + pod));
         String path = Jars.root().resolve("raft-node/bin") + ":" + Jars.root().resolve("raft-client/bin") + ":"
                 + System.getenv("PATH");
         String founders = IntStream.range(0, FOUNDERS)
-                .mapToObj(founder -> "pod-" + founder + "=" + url(founder))
+                .mapToObj(founder -> "raft-lite-" + founder + "=" + url(founder))
                 .collect(Collectors.joining(","));
         Map<String, String> environment = new HashMap<>(Map.of(
                 "PATH",
@@ -91,7 +95,7 @@ class ScalingTest {
                 "JAVA_OPTS",
                 Jars.C1_ONLY,
                 "RAFT_ID",
-                "pod-" + pod,
+                "raft-lite-" + pod,
                 "RAFT_PORT",
                 String.valueOf(ports.get(pod)),
                 "RAFT_ADVERTISE",
@@ -103,10 +107,16 @@ class ScalingTest {
         // Kubernetes gives a pod without the zone label an empty variable.
         environment.put("RAFT_ZONE", "");
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
-        if (script.equals(beforeStop)) {
+        secured.forEach((name, value) -> environment.put(
+                name,
+                value.replace("$(RAFT_ID)", "raft-lite-" + pod)
+                        .replace("$(RAFT_ADVERTISE)", url(pod))
+                        .replace("/etc/raft-lite", directory + "/secret")
+                        .replace("/backups", directory + "/backups")));
+        if (script.equals(beforeStop) && secured.isEmpty()) {
             environment.put("RAFT_ENDPOINTS", url(pod));
         }
-        String here = script.replace("/data/", data + "/").replace("http://raft-lite:5000", url(service));
+        String here = script.replace("/data/", data + "/").replace("raft-lite:5000", "localhost:" + ports.get(service));
         return RunningProcess.start(directory, List.of("sh", "-c", here), environment);
     }
 
@@ -129,14 +139,16 @@ class ScalingTest {
     }
 
     private void stopLastPod() throws Exception {
-        RunningProcess hook = run(beforeStop, FOUNDERS);
-        assertThat(hook.awaitExit(RunningProcess.LIMIT)).as(hook.text()).isZero();
+        requireSuccess(run(beforeStop, FOUNDERS));
         assertThat(pods.get(FOUNDERS).terminate()).isZero();
     }
 
     private void runClient(String command) throws Exception {
-        RunningProcess client = run("raft-client -e " + url(service) + " " + command, service);
-        assertThat(client.awaitExit(RunningProcess.LIMIT)).as(client.text()).isZero();
+        requireSuccess(run("raft-client -e " + url(service) + " " + command, service));
+    }
+
+    private static void requireSuccess(RunningProcess script) throws InterruptedException {
+        assertThat(script.awaitExit(RunningProcess.LIMIT)).as(script::text).isZero();
     }
 
     private int statusCode(int pod, String path) throws Exception {
@@ -161,7 +173,7 @@ class ScalingTest {
         hasGroups = true;
         for (int pod = 0; pod < FOUNDERS; pod++) {
             // The first two pods share a zone, so the fourth gets a replica of every group.
-            Path volume = Files.createDirectories(directory.resolve("pod-" + pod));
+            Path volume = Files.createDirectories(directory.resolve("raft-lite-" + pod));
             Files.writeString(volume.resolve("zone"), pod < 2 ? "a\n" : "b\n");
             pods.put(pod, run(start, pod));
         }
@@ -179,13 +191,14 @@ class ScalingTest {
             runClient("groups rebalance --yes");
             assertThat(groups)
                     .allSatisfy(group ->
-                            assertThat(voters(group.admin())).hasSize(3).contains("pod-2", "pod-3"));
+                            assertThat(voters(group.admin())).hasSize(3).contains("raft-lite-2", "raft-lite-3"));
 
-            runClient("members remove pod-3 --yes");
+            runClient("members remove raft-lite-3 --yes");
             stopLastPod();
             assertThat(voters(client.group("_catalog").admin())).hasSize(FOUNDERS);
             assertThat(groups).allSatisfy(group -> {
-                assertThat(voters(group.admin())).containsExactlyInAnyOrder("pod-0", "pod-1", "pod-2");
+                assertThat(voters(group.admin()))
+                        .containsExactlyInAnyOrder("raft-lite-0", "raft-lite-1", "raft-lite-2");
                 assertThat(group.get("x").join()).contains("1");
             });
         }
@@ -206,7 +219,7 @@ class ScalingTest {
             assertThat(orders.members().all()).hasSize(FOUNDERS + 1);
             assertThat(catalog.members().all()).hasSize(FOUNDERS + 1);
 
-            runClient("members remove pod-3 --yes");
+            runClient("members remove raft-lite-3 --yes");
             pods.put(FOUNDERS, run(start, FOUNDERS));
             awaitProbe(FOUNDERS, "/livez");
             // The script rejoins in a child process, which ends only when the pod is a member.
@@ -216,7 +229,7 @@ class ScalingTest {
             assertThat(catalog.members().all()).hasSize(FOUNDERS);
 
             stopLastPod();
-            Files.move(directory.resolve("pod-3"), directory.resolve("deleted"));
+            Files.move(directory.resolve("raft-lite-3"), directory.resolve("deleted"));
             pods.put(FOUNDERS, run(start, FOUNDERS));
             awaitVoters(catalog, FOUNDERS + 1);
             assertThat(orders.members().all()).hasSize(FOUNDERS);
@@ -231,10 +244,10 @@ class ScalingTest {
         }
         for (int pod = 0; pod < FOUNDERS; pod++) {
             pods.get(pod).kill();
-            Files.move(directory.resolve("pod-" + pod), directory.resolve("lost-" + pod));
+            Files.move(directory.resolve("raft-lite-" + pod), directory.resolve("lost-" + pod));
         }
         service = FOUNDERS;
-        runClient("recover --lost pod-0,pod-1,pod-2 --yes");
+        runClient("recover --lost raft-lite-0,raft-lite-1,raft-lite-2 --yes");
         pods.get(service).kill();
         pods.put(service, run(start, service));
         RestartLoad.awaitReady(List.of(URI.create(url(service))));
@@ -244,6 +257,47 @@ class ScalingTest {
 
         try (RaftClient client = RaftClient.connect(url(service))) {
             awaitVoters(client.admin(), 3);
+        }
+    }
+
+    @Test
+    void with_tls_and_tokens_pods_leave_and_return_and_a_lost_volume_is_replaced() throws Exception {
+        String secret = Readme.read("raft-node/docs/reference/kubernetes.md")
+                .blocks("sh")
+                .get(0)
+                .replace("raft-lite-$pod.raft-lite-nodes", "localhost");
+        requireSuccess(run("unset RAFT_ID RAFT_PEERS; set -e\n" + secret, 0));
+        VARIABLE.matcher(Files.readString(Jars.root().resolve("raft-node/deploy/kubernetes-secure.yaml")))
+                .results()
+                .forEach(variable -> secured.put(variable.group(1), variable.group(2)));
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            pods.put(pod, run(start, pod));
+        }
+        runClient("health --wait 1m --all");
+        pods.put(FOUNDERS, run(start, FOUNDERS));
+        try (RaftClient client = RaftClient.builder()
+                .endpoints(List.of(URI.create(url(0))))
+                .authorities(directory.resolve("secret/ca.pem"))
+                .tokenFile(directory.resolve("app.token"))
+                .timeout(RunningProcess.LIMIT)
+                .build()) {
+            awaitVoters(client.admin(), FOUNDERS + 1);
+            client.set("x", "1").join();
+            stopLastPod();
+            assertThat(client.admin().members().all()).hasSize(FOUNDERS);
+            pods.put(FOUNDERS, run(start, FOUNDERS));
+            awaitVoters(client.admin(), FOUNDERS + 1);
+            stopLastPod();
+
+            pods.get(2).kill();
+            runClient("members remove raft-lite-2 --yes --force");
+            Files.move(directory.resolve("raft-lite-2"), directory.resolve("lost"));
+            pods.put(2, run(start, 2));
+
+            awaitVoters(client.admin(), FOUNDERS);
+            runClient("health --wait 1m --all");
+            assertThat(client.get("x").join()).contains("1");
+            assertThat(directory.resolve("backups")).isDirectory();
         }
     }
 

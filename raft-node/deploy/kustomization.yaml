@@ -1,0 +1,9 @@
+# Three nodes with TLS, tokens and backups: kubectl apply -k raft-node/deploy
+# First create the secret raft-lite, as docs/reference/kubernetes.md shows.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - kubernetes.yaml
+  - kubernetes-backups.yaml
+patches:
+  - path: kubernetes-secure.yaml
