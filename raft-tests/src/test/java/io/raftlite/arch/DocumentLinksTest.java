@@ -19,6 +19,7 @@ class DocumentLinksTest {
     private static final Path MANUAL = ROOT.resolve("raft-node/docs");
     private static final Pattern CODE = Pattern.compile("^ *```.*?^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
+    private static final Pattern PAGE = Pattern.compile("\\bdocs/([\\w/-]+\\.md)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
 
     @Test
@@ -36,6 +37,21 @@ class DocumentLinksTest {
         }
 
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void every_page_that_a_program_or_a_deployment_file_names_exists() throws IOException {
+        List<String> named = new ArrayList<>();
+        for (String folder : List.of("raft-node/deploy", "raft-node/src/main", "raft-client/src/main")) {
+            try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    PAGE.matcher(Files.readString(file)).results().forEach(page -> named.add(page.group(1)));
+                }
+            }
+        }
+
+        assertThat(named).isNotEmpty().allSatisfy(page -> assertThat(MANUAL.resolve(page))
+                .exists());
     }
 
     private static List<Path> documents() throws IOException {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs of the guide for applications, each in its own process, and kills one of them. */
 @Tag("long")
 class ApplicationGuideTest {
-    private static final String GUIDE = "raft-node/docs/reference/your-application.md";
+    private static final String GUIDE = "raft-node/docs/guide/embed.md";
+    private static final String REFERENCE = "raft-node/docs/reference/your-application.md";
 
     @TempDir
     Path directory;
@@ -30,7 +31,8 @@ class ApplicationGuideTest {
 
     @BeforeEach
     void compile() throws IOException {
-        List<String> sources = new ArrayList<>(Readme.read(GUIDE).onPorts(ports).blocks("java"));
+        List<String> sources =
+                new ArrayList<>(Readme.read(GUIDE, REFERENCE).onPorts(ports).blocks("java"));
         // The guide builds on the counter of the README.
         Readme.read().onPorts(ports).blocks("java").stream()
                 .filter(source -> source.contains("public class Counter "))

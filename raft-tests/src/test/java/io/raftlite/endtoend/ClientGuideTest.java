@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /** Runs the examples in the client's manual. */
 class ClientGuideTest {
-    private static final String GUIDE = "raft-node/docs/reference/client.md";
+    private static final String GUIDE = "raft-node/docs/guide/store.md";
+    private static final String REFERENCE = "raft-node/docs/reference/client.md";
 
     @TempDir
     Path directory;
@@ -35,7 +36,7 @@ class ClientGuideTest {
     @Test
     @Tag("long")
     void the_programs_compile_and_the_first_prints_what_the_guide_says() throws Exception {
-        Readme guide = Readme.read(GUIDE).onPorts(List.of(port));
+        Readme guide = Readme.read(GUIDE, REFERENCE).onPorts(List.of(port));
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
         NodeConfig alone = NodeConfig.builder("visits", "A", Map.of("A", address))
                 .inMemory()

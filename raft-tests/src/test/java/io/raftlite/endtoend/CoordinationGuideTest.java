@@ -28,7 +28,8 @@ class CoordinationGuideTest {
     @Test
     void the_programs_print_what_the_guide_says() throws Exception {
         int port = FreePorts.next();
-        List<Readme.Program> shown = Readme.read("raft-node/docs/reference/coordination.md")
+        List<Readme.Program> shown = Readme.read(
+                        "raft-node/docs/guide/store.md", "raft-node/docs/reference/coordination.md")
                 .onPorts(List.of(port))
                 .programs();
         JavaPrograms.compile(shown.stream().map(Readme.Program::source).toList(), directory);

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the shop of the page on groups, and kills the leader of one of them. */
 @Tag("jvm")
 class GroupsGuideTest {
+    private static final String GUIDE = "raft-node/docs/guide/groups.md";
+    private static final String REFERENCE = "raft-node/docs/reference/groups.md";
+
     @TempDir
     Path directory;
 
@@ -37,7 +40,7 @@ class GroupsGuideTest {
 
     @Test
     void both_groups_continue_when_the_leader_of_one_is_killed() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
+        Readme guide = Readme.read(REFERENCE).onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
         Counters.IDS.forEach(id -> nodes.put(id, programs.run("Shop", id)));
         List<URI> endpoints = ports.stream()
@@ -71,7 +74,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void counters_in_32_parts_survive_the_end_of_all_nodes() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
+        Readme guide = Readme.read(REFERENCE).onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
         nodes.put("A", programs.run("Visits", "A", "/home", "/shop", "/home"));
         nodes.put("B", programs.run("Visits", "B"));
@@ -88,25 +91,19 @@ class GroupsGuideTest {
 
     @Test
     @Tag("long")
-    void stores_are_created_moved_and_deleted_by_the_commands_and_over_http() throws Exception {
-        follow(Readme.read("raft-node/docs/reference/groups.md").onPorts(ports).section("Groups at run time"));
-
+    void a_cluster_with_zones_grows_and_shrinks_and_then_says_what_its_groups_tolerate() throws Exception {
+        follow(Readme.read(GUIDE).onPorts(ports));
+        follow(Readme.read(REFERENCE).onPorts(ports).section("Create, move, delete"));
+        run(List.of("members", "remove", "D", "--yes"), Optional.empty());
         List<String> remove = List.of("members", "remove", "C", "--yes");
-        run(remove, Optional.empty());
+
+        RunningProcess removal = client(remove);
+
+        assertThat(removal.awaitExit(RunningProcess.LIMIT)).as(removal.text()).isZero();
+        assertThat(removal.text()).contains("left with 2 voters, and tolerating 0 failures: carts, _catalog");
         RunningProcess again = client(remove);
         assertThat(again.awaitExit(Duration.ofSeconds(60))).isEqualTo(5);
         assertThat(again.text()).startsWith("error: C is no member of any group; nothing was done");
-    }
-
-    @Test
-    @Tag("long")
-    void a_cluster_with_zones_grows_and_shrinks_and_then_says_what_its_groups_tolerate() throws Exception {
-        follow(Readme.read("raft-node/docs/reference/placement.md").onPorts(ports));
-
-        RunningProcess removal = client(List.of("members", "remove", "C", "--yes"));
-
-        assertThat(removal.awaitExit(RunningProcess.LIMIT)).as(removal.text()).isZero();
-        assertThat(removal.text()).contains("left with 2 voters, and tolerating 0 failures: carts, orders, _catalog");
     }
 
     private void follow(Readme guide) throws Exception {
@@ -148,7 +145,7 @@ class GroupsGuideTest {
     @Test
     @Tag("long")
     void a_program_creates_a_tenant_and_a_dead_node_is_replaced_in_all_groups() throws Exception {
-        Readme guide = Readme.read("raft-node/docs/reference/groups.md").onPorts(ports);
+        Readme guide = Readme.read(GUIDE).onPorts(ports);
         String joining = guide.blocks("java")
                 .get(0)
                 .replace("Tenants", "Joining")

@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  * as shown.
  */
 class GuideTest {
-    private static final String GUIDE = "raft-node/docs/reference/testing-your-state-machine.md";
+    private static final String GUIDE = "raft-node/docs/guide/test.md";
+    private static final String REFERENCE = "raft-node/docs/reference/testing-your-state-machine.md";
 
     @TempDir
     Path directory;
@@ -44,7 +45,7 @@ class GuideTest {
 
     @BeforeEach
     void compile() throws Exception {
-        guide = Readme.read(GUIDE);
+        guide = Readme.read(GUIDE, REFERENCE);
         names = JavaPrograms.compile(guide.blocks("java"), directory).names();
         programs = new URLClassLoader(
                 new URL[] {new File(directory.toString()).toURI().toURL()},

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("installation")
 @ExtendWith(SkipReason.class)
 class InstallationTest {
-    private static final String APPLICATION = "raft-node/docs/reference/your-application.md";
+    private static final String APPLICATION = "raft-node/docs/guide/embed.md";
     private static final Duration LIMIT = Duration.ofMinutes(9);
     private static final String CORE_TEST = """
         import java.io.*;
@@ -136,7 +136,8 @@ class InstallationTest {
 
     @Test
     void a_project_with_a_node_and_the_test_kit_passes_its_tests_and_starts() throws Exception {
-        Readme testing = Readme.read("raft-node/docs/reference/testing-your-state-machine.md");
+        Readme testing =
+                Readme.read("raft-node/docs/guide/test.md", "raft-node/docs/reference/testing-your-state-machine.md");
         String kit = testing.blocks("xml").get(0);
         Files.writeString(project.resolve("pom.xml"), pom().replaceFirst("</dependencies>\\s*<build>", kit + "$0"));
         for (String source : testing.blocks("java")) {

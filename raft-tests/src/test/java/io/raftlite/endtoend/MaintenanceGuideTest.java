@@ -1,107 +1,89 @@
 package io.raftlite.endtoend;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.raftlite.ports.FreePorts;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs all commands of the guides to running and securing a cluster. */
+/** Runs the commands of the guide's pages about operation, for plain nodes and for groups. */
 @Tag("jvm")
 class MaintenanceGuideTest {
-    private static final Pattern NODE = Pattern.compile("raft-node --id (\\w+) .*");
+    private static final String WRITE_TO_A_GROUP = """
+        raft-client health --wait --all
+        raft-client groups create orders
+        raft-client --group orders set greeting hello
+        """;
+    private static final String READ = "raft-client get greeting # prints hello";
+    private static final String READ_THE_GROUP = "raft-client --group orders get greeting # prints hello";
 
     @TempDir
     Path directory;
 
-    private final List<Integer> ports = FreePorts.find(4);
-    private final Map<String, RunningProcess> nodes = new TreeMap<>();
+    private GuideTerminals terminals;
+
+    @BeforeEach
+    void open() throws Exception {
+        terminals = new GuideTerminals(directory);
+    }
 
     @AfterEach
-    void stop() {
-        nodes.values().forEach(RunningProcess::close);
+    void close() {
+        terminals.close();
     }
 
     @Test
-    void a_cluster_is_started_restarted_replaced_restored_and_recovered() throws Exception {
-        follow("raft-node/docs/reference/maintenance.md", "http");
+    void a_cluster_is_started_restarted_changed_and_restored() throws Exception {
+        terminals.follow("guide/start.md", "guide/routine.md");
+
+        terminals.type(READ);
+        terminals.type("raft-client doctor");
     }
 
     @Test
     void a_cluster_is_secured() throws Exception {
-        follow("raft-node/docs/reference/security.md", "https");
+        terminals.useTls();
+
+        terminals.follow("guide/secure.md");
+
+        terminals.export("RAFT_TLS_CA=certs/ca.pem RAFT_TOKEN_FILE=ops.token");
+        terminals.awaitVoters(4);
     }
 
-    private void follow(String page, String scheme) throws Exception {
-        Path programs = Files.createDirectory(directory.resolve("bin"));
-        program(programs.resolve("raft-node"), Jars.nodeCommand());
-        List<String> client = Jars.clientCommand();
-        // The page uses the default timeout of ten seconds, which a busy machine may need just to connect by TLS.
-        client.addAll(List.of("--timeout", "60s"));
-        program(programs.resolve("raft-client"), client);
-        Map<String, String> common = Map.of(
-                "PATH",
-                programs + ":" + System.getenv("PATH"),
-                "RAFT_ENDPOINTS",
-                ports.stream()
-                        .limit(3)
-                        .map(port -> scheme + "://localhost:" + port)
-                        .collect(Collectors.joining(",")));
-        for (String block : Readme.read(page).onPorts(ports).blocks("sh")) {
-            // Each block may be typed in another terminal.
-            follow(block.lines().toList(), new TreeMap<>(common));
-        }
+    @Test
+    @Tag("long")
+    void a_cluster_survives_each_emergency() throws Exception {
+        terminals.follow("guide/start.md", "guide/store.md");
+        terminals.type("raft-client backup monday");
+
+        terminals.follow("guide/emergencies.md");
+
+        terminals.type(READ);
+        terminals.type("raft-client doctor");
+        terminals.follow("reference/recovery.md");
     }
 
-    private void follow(List<String> lines, Map<String, String> environment) throws Exception {
-        for (String line : lines) {
-            Matcher node = NODE.matcher(line);
-            if (line.startsWith("export ")) {
-                Stream.of(line.split(" ", -1))
-                        .filter(word -> word.startsWith("RAFT_"))
-                        .map(variable -> variable.split("=", 2))
-                        .forEach(variable -> environment.put(variable[0], variable[1]));
-            } else if (node.matches()) {
-                restart(node.group(1), line, environment);
-            } else {
-                if (line.startsWith("raft-node recover")) {
-                    nodes.values().forEach(RunningProcess::close);
-                }
-                RunningProcess command = RunningProcess.start(directory, List.of("sh", "-c", line), environment);
-                assertThat(command.awaitExit(Duration.ofSeconds(60)))
-                        .as("%s: %s", line, command.text())
-                        .isZero();
-                if (line.contains("# prints ")) {
-                    assertThat(line).endsWith("# prints " + command.text());
-                }
-            }
-        }
+    @Test
+    @Tag("long")
+    void routine_work_is_the_same_with_groups() throws Exception {
+        terminals.startWithGroups();
+        terminals.type(WRITE_TO_A_GROUP);
+
+        terminals.follow("guide/routine.md");
+
+        terminals.type(READ_THE_GROUP);
+        terminals.type("raft-client doctor");
     }
 
-    private static void program(Path file, List<String> command) throws IOException {
-        Files.writeString(file, "#!/bin/sh\nexec " + SystemCommand.quoted(command) + " \"$@\"\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
-    }
+    @Test
+    @Tag("long")
+    void emergencies_are_the_same_with_groups() throws Exception {
+        terminals.startWithGroups();
+        terminals.type(WRITE_TO_A_GROUP + "raft-client backup monday");
 
-    private void restart(String id, String line, Map<String, String> environment) throws InterruptedException {
-        RunningProcess before = nodes.get(id);
-        if (before != null && before.isAlive()) {
-            assertThat(before.terminate()).as(before.text()).isZero();
-        }
-        nodes.put(id, RunningProcess.start(directory, List.of("sh", "-c", "exec " + line), environment));
+        terminals.follow("guide/emergencies.md");
+
+        terminals.type(READ_THE_GROUP);
     }
 }

@@ -41,9 +41,13 @@ final class Readme {
         return read("README.md");
     }
 
-    /** Reads a file of this project. */
-    static Readme read(String path) throws IOException {
-        return new Readme(Files.readString(Jars.root().resolve(path)));
+    /** Reads files of this project as one text. */
+    static Readme read(String... paths) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String path : paths) {
+            text.append(Files.readString(Jars.root().resolve(path)));
+        }
+        return new Readme(text.toString());
     }
 
     /** Reads the README and all pages of the manual. */
@@ -59,9 +63,15 @@ final class Readme {
         return pages;
     }
 
-    /** Returns the text below a heading of the second level. */
+    /** Returns the text below a heading, up to the next one of the same level or above. */
     Readme section(String heading) {
-        return new Readme(text.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0]);
+        Matcher found =
+                Pattern.compile("\n(##+) " + Pattern.quote(heading) + "\n").matcher(text);
+        if (!found.find()) {
+            throw new IllegalArgumentException("no heading " + heading);
+        }
+        return new Readme(
+                text.substring(found.end()).split("\n#{2," + found.group(1).length() + "} ", -1)[0]);
     }
 
     /** Returns the same text with other ports for 5000 and those that follow. */
@@ -75,6 +85,10 @@ final class Readme {
             int offset = Integer.parseInt(port.group()) - FIRST_PORT;
             return offset < ports.size() ? String.valueOf(ports.get(offset)) : port.group();
         });
+    }
+
+    String text() {
+        return text;
     }
 
     List<String> blocks(String language) {

@@ -269,6 +269,11 @@ public final class RealCluster implements AutoCloseable {
     /** Gives a new node its address; once it is started, it asks the node {@code via} to become a member. */
     public void prepare(String name, String via) {
         ports.put(name, FreePorts.next());
+        rejoin(name, via);
+    }
+
+    /** Lets a node that has an address ask the node {@code via} to become a member, from its next start on. */
+    void rejoin(String name, String via) {
         joined.put(name, via);
     }
 

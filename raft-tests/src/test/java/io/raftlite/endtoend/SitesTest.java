@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
+import io.raftlite.client.Members;
 import io.raftlite.client.RaftClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +39,7 @@ class SitesTest {
     }
 
     @Test
-    void a_standby_gets_every_group_and_becomes_the_cluster_when_the_region_is_lost() throws Exception {
+    void a_standby_gets_every_group_becomes_the_cluster_when_the_region_is_lost_and_hands_it_back() throws Exception {
         cluster = new RealCluster(directory, 3);
         cluster.useIds();
         cluster.prepare("S", "A");
@@ -83,6 +85,16 @@ class SitesTest {
                     .allMatch(group -> group.standbys().isEmpty())
                     .extracting(Groups.Group::name)
                     .containsExactly("early", "late", "new", Groups.CATALOG);
+        }
+
+        returnAsTheManualSays();
+
+        try (RaftClient client = connect("A")) {
+            awaitStandby(client, "early", "late", "new");
+            assertThat(client.group("late").get("key").join()).contains("again");
+            assertThat(client.admin().listGroups().all()).hasSize(4).allSatisfy(group -> assertThat(group.members())
+                    .extracting(Groups.Node::id)
+                    .isEqualTo(REGION));
         }
     }
 
@@ -147,13 +159,43 @@ class SitesTest {
 
     /** The standby restarts with the flags that it had, as if its operator had forgotten them. */
     private void recoverAsTheManualSays() throws Exception {
-        for (Readme.Line line : Readme.read("raft-node/docs/reference/networks.md")
-                .section("A standby in another region")
-                .shellLines()) {
-            type(line.words().stream().skip(1).toArray(String[]::new));
-        }
+        typeSection("When the first region is lost");
         cluster.process("S").terminate();
         start("S", "--groups", "--standby");
+    }
+
+    private void returnAsTheManualSays() throws Exception {
+        network.delay("S", 0);
+        for (String name : REGION) {
+            cluster.wipe(name);
+            cluster.rejoin(name, "S");
+            start(name, "--groups");
+        }
+        try (RaftClient client = connect("S")) {
+            cluster.await(
+                    "the region to join",
+                    () -> client.group(Groups.CATALOG).admin().members().all().stream()
+                                    .filter(Members.Member::isVoter)
+                                    .count()
+                            == 4);
+        }
+        typeSection("Back to the first region");
+        cluster.process("S").terminate();
+        cluster.wipe("S");
+        start("S", "--groups", "--standby");
+    }
+
+    private void typeSection(String heading) throws Exception {
+        for (Readme.Line line : Readme.read("raft-node/docs/reference/networks.md")
+                .section(heading)
+                .shellLines()) {
+            type(line.words().stream()
+                    .skip(1)
+                    .map(word -> word.endsWith(".example.com:5000")
+                            ? cluster.advertised(word.substring(7, 8).toUpperCase(Locale.ROOT))
+                            : word.replace("orders,carts", "early,late,new"))
+                    .toArray(String[]::new));
+        }
     }
 
     private void start(String name, String... options) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Deletes a group on real processes, and types the commands of "Undo a delete" into a shell. */
+/** Deletes a group on real processes, and types the manual's commands that undo a delete into a shell. */
 @Tag("long")
 @DisabledOnOs(OS.WINDOWS)
 class UndoDeleteTest {
@@ -44,10 +45,11 @@ class UndoDeleteTest {
         List<Integer> ports =
                 new ArrayList<>(cluster.names().stream().map(cluster::port).toList());
         ports.addAll(FreePorts.find(1));
-        blocks = Readme.read("raft-node/docs/reference/groups.md")
-                .onPorts(ports)
-                .section("Undo a delete")
-                .blocks("sh");
+        blocks = Stream.of(
+                        Readme.read("raft-node/docs/guide/emergencies.md").section("A group was deleted"),
+                        Readme.read("raft-node/docs/reference/groups.md").section("The trash"))
+                .flatMap(section -> section.onPorts(ports).blocks("sh").stream())
+                .toList();
         client = RaftClient.builder()
                 .endpoints(cluster.names().stream()
                         .map(cluster::url)
