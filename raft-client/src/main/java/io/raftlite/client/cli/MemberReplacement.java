@@ -65,8 +65,14 @@ final class MemberReplacement implements Consumer<Members> {
                     .map(Members.Member::id)
                     .findAny()
                     .orElse(id);
-            context.note("step 1 of 2: " + id + " is added and is catching up; " + old + " still votes");
+            context.note("step 1 of 2: " + id + (votes(members, id) ? " has caught up" : " is added and is catching up")
+                    + (votes(members, old) ? "; " + old + " still votes" : ""));
         }
+    }
+
+    /** A node that has joined by itself may have taken the vote of a member that is down. */
+    private static boolean votes(Members members, String member) {
+        return members.find(member).filter(Members.Member::isVoter).isPresent();
     }
 
     /** Prints how to continue, or to undo the first step; nothing if no step was done. */

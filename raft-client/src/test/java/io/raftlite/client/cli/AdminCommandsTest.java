@@ -448,6 +448,15 @@ class AdminCommandsTest {
     }
 
     @Test
+    void replacement_does_not_say_that_a_member_votes_which_has_lost_its_vote() {
+        node.on(MEMBERS, members("A", "voter", "C", "joining", "D", "voter"));
+
+        run("members", "replace", "C", "D", "http://d:5000", "--yes", "--wait", "100ms");
+
+        assertThat(err.toString()).contains("step 1 of 2: D has caught up").doesNotContain("still votes");
+    }
+
+    @Test
     void replacement_of_an_unknown_member_is_refused_before_anything_is_done() {
         node.on(MEMBERS, members("A", "voter"));
 
