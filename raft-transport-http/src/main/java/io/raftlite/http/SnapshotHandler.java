@@ -108,19 +108,19 @@ public final class SnapshotHandler implements HttpHandler {
         }
         try {
             if (isClosed) {
-                Responder.refuse(exchange, Refusal.stopping());
+                refuseOnIoThread(exchange, Refusal.stopping());
                 return;
             }
             Optional<SnapshotSource.Content> content = source.open(last.index(), last.term());
             if (content.isEmpty()) {
-                Responder.refuse(exchange, Refusal.noSnapshot(last));
+                refuseOnIoThread(exchange, Refusal.noSnapshot(last));
                 return;
             }
             try (SnapshotSource.Content opened = content.get()) {
                 send(exchange, headers, last, opened);
             }
         } catch (SnapshotSource.NotReadyException e) {
-            Responder.refuse(exchange, Refusal.notReady(String.valueOf(e.getMessage())));
+            refuseOnIoThread(exchange, Refusal.notReady(String.valueOf(e.getMessage())));
         } catch (IOException | RuntimeException e) {
             // The peer repeats its request several times a second.
             if (!e.toString().equals(lastFailure.getAndSet(e.toString())) || exchange.isResponseStarted()) {
@@ -130,7 +130,7 @@ public final class SnapshotHandler implements HttpHandler {
                 // The receiver notices that the body is incomplete, and asks for the rest.
                 IoUtils.safeClose(exchange.getConnection());
             } else {
-                Responder.refuse(exchange, Refusal.unreadable(String.valueOf(e.getMessage())));
+                refuseOnIoThread(exchange, Refusal.unreadable(String.valueOf(e.getMessage())));
             }
         } catch (InterruptedException stopping) {
             IoUtils.safeClose(exchange.getConnection());
@@ -138,6 +138,11 @@ public final class SnapshotHandler implements HttpHandler {
         } finally {
             transfers.remove(to, exchange);
         }
+    }
+
+    /** The I/O thread may be closing the connection, and Undertow throws if another thread responds meanwhile. */
+    private static void refuseOnIoThread(HttpServerExchange exchange, Refusal refusal) {
+        Responder.onIoThread(exchange, () -> Responder.refuse(exchange, refusal));
     }
 
     private void send(HttpServerExchange exchange, WireHeaders headers, EntryId last, SnapshotSource.Content content)
@@ -148,7 +153,7 @@ public final class SnapshotHandler implements HttpHandler {
         HeaderMap responseHeaders = exchange.getResponseHeaders();
         if (first > 0 && first >= size) {
             responseHeaders.put(Headers.CONTENT_RANGE, "bytes */" + size);
-            Responder.refuse(exchange, Refusal.beyondTheEnd(first, size));
+            refuseOnIoThread(exchange, Refusal.beyondTheEnd(first, size));
             return;
         }
         NodeId to = headers.envelope().from();

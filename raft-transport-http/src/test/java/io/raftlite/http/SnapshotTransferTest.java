@@ -12,7 +12,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +97,25 @@ class SnapshotTransferTest {
         assertThat(Await.next(waiting.get(1).ends)).endsWith(": canceled");
         isCopied.set(true);
         assertThat(Await.next(waiting.get(2).ends)).isEqualTo(FakeSink.DONE);
+    }
+
+    @Test
+    void a_refusal_is_written_by_the_thread_that_may_close_its_connection() throws InterruptedException {
+        BlockingQueue<Boolean> isOnIoThread = new LinkedBlockingQueue<>();
+        leader.join(follower);
+        leader.serve(
+                (index, term) -> {
+                    throw new SnapshotSource.NotReadyException("it is still being copied");
+                },
+                pace.bucket(Long.MAX_VALUE));
+        leader.port.serve("", exchange -> {
+            exchange.addResponseCommitListener(response -> isOnIoThread.add(response.isInIoThread()));
+            leader.handler.handleRequest(exchange);
+        });
+
+        pull();
+
+        assertThat(Await.next(isOnIoThread)).isTrue();
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.xnio.IoUtils;
 
 /** Reads the headers of the requests of peers, and writes the responses. */
 public final class Responder {
@@ -64,7 +65,8 @@ public final class Responder {
         try {
             exchange.getIoThread().execute(task);
         } catch (RejectedExecutionException serverStopped) {
-            exchange.endExchange();
+            // This ends the exchange too, and writes nothing while the I/O thread closes its connections.
+            IoUtils.safeClose(exchange.getConnection());
         }
     }
 
