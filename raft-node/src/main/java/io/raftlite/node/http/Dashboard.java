@@ -83,15 +83,23 @@ public final class Dashboard implements HttpHandler {
         if (!method.equals(Methods.GET) && !method.equals(Methods.HEAD)) {
             return false;
         }
-        Optional<GroupPath> group = GroupPath.of(exchange.getRelativePath())
-                .filter(path -> path.rest().isEmpty() && GroupPath.isName(path.group()));
-        if (group.isPresent() && exchange.getAttachment(OTHER_INDEX) != null && wantsHtml(exchange)) {
+        Optional<GroupPath> group = groupWithoutSlash(exchange);
+        if (group.isPresent()) {
             redirectToPage(exchange, group.get().group());
             return true;
         }
         Optional<ApiResponse> file = name(exchange).map(name -> FOUND.computeIfAbsent(name, Dashboard::read));
         file.ifPresent(found -> ResponseWriter.send(exchange, isCached(exchange, found) ? notModified(found) : found));
         return file.isPresent();
+    }
+
+    /** Returns the group whose bare address a browser asks for. */
+    private static Optional<GroupPath> groupWithoutSlash(HttpServerExchange exchange) {
+        if (exchange.getAttachment(OTHER_INDEX) == null || !wantsHtml(exchange)) {
+            return Optional.empty();
+        }
+        return GroupPath.of(exchange.getRelativePath())
+                .filter(path -> path.rest().isEmpty() && GroupPath.isName(path.group()));
     }
 
     /** Adds the slash to the address of a group, because its page refers to files beside it. */
