@@ -29,7 +29,7 @@ final class AbandonedStreamTimer {
         AbandonedStreamTimer timer = new AbandonedStreamTimer(exchange, timeout.toMillis() / 2);
         Exchanges.whenComplete(exchange, () -> {
             timer.cancel();
-            ResetStreams.releaseSoon(exchange.getConnection());
+            Http2Internals.releaseResetStreamsSoon(exchange.getConnection());
         });
         timer.schedule();
     }
@@ -49,7 +49,7 @@ final class AbandonedStreamTimer {
         if (exchange.isComplete()) {
             return;
         }
-        if (ResetStreams.isReset(exchange.getConnection())) {
+        if (Http2Internals.isReset(exchange.getConnection())) {
             Connectors.terminateRequest(exchange);
             Connectors.terminateResponse(exchange);
         } else if ((hadResponse && !exchange.isRequestComplete())

@@ -49,7 +49,7 @@ final class GoAway {
             Exchanges.tryExecute(connection.getIoThread(), () -> {
                 Long sentNanos = connection.getAttachment(LARGE_SENT_NANOS);
                 if (isIdle.getAsBoolean() && (sentNanos == null || System.nanoTime() - sentNanos > READ_NANOS)) {
-                    ResetStreams.channel(connection)
+                    Http2Internals.channel(connection)
                             .ifPresent(channel -> channel.sendGoAway(Http2Channel.ERROR_NO_ERROR));
                 }
             });

@@ -14,21 +14,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes Undertow release the HTTP/2 streams that were reset, as a proxy does with each watch or wait that its client leaves.
- *
- * <p>Undertow remembers such a stream with its whole exchange, for frames that are still on their way. It drops the old ones only when
- * such a frame comes, so a lasting connection keeps them all. It has no API for that, so this class reaches into it, and does nothing
+ * Reaches the parts of Undertow's HTTP/2 that have no API: the channel of a connection, and its streams that were reset. Does nothing
  * with a version that has other fields.
+ *
+ * <p>A proxy resets the stream of each watch or wait that its client leaves. Undertow remembers such a stream with its whole exchange,
+ * for frames that are still on their way. It drops the old ones only when such a frame comes, so a lasting connection keeps them all.
  */
-final class ResetStreams {
+final class Http2Internals {
 
-    private static final Logger logger = LoggerFactory.getLogger(ResetStreams.class);
+    private static final Logger logger = LoggerFactory.getLogger(Http2Internals.class);
     private static final AttachmentKey<Boolean> IS_DUE = AttachmentKey.create(Boolean.class);
 
-    private ResetStreams() {}
+    private Http2Internals() {}
 
     /** Releases the reset streams of a connection within a second. Call it when one of its exchanges is complete. */
-    static void releaseSoon(ServerConnection connection) {
+    static void releaseResetStreamsSoon(ServerConnection connection) {
         if (connection.putAttachment(IS_DUE, true) == null) {
             WorkerUtils.executeAfter(connection.getIoThread(), () -> release(connection), 1, TimeUnit.SECONDS);
         }
