@@ -63,12 +63,12 @@ final class CertsCommand {
 
     static int run(CommandLine.ParseResult parsed, PrintWriter out) throws NodeException {
         Path directory = parsed.matchedOptionValue("--out", Path.of(""));
-        Map<String, String> hosts = hosts(parsed.matchedPositionalValue(0, List.<String>of()));
+        Map<String, List<String>> hosts = hosts(parsed.matchedPositionalValue(0, List.<String>of()));
         boolean isCreated = !Files.exists(directory.resolve(CA_NAME + ".pem"));
         try {
             Files.createDirectories(directory);
             CertsCommand certificates = new CertsCommand(directory, ca(directory));
-            for (Map.Entry<String, String> owner : hosts.entrySet()) {
+            for (Map.Entry<String, List<String>> owner : hosts.entrySet()) {
                 certificates.sign(owner.getKey(), owner.getValue());
             }
         } catch (FileAlreadyExistsException taken) {
@@ -78,18 +78,19 @@ final class CertsCommand {
         } catch (IOException failure) {
             throw new NodeException("cannot write to " + directory + ": " + failure.getMessage(), failure);
         }
-        hosts.values().removeIf(String::isEmpty);
+        hosts.values().removeIf(List::isEmpty);
         commands(directory, hosts, isCreated).forEach(out::println);
         return CommandLine.ExitCode.OK;
     }
 
-    /** Returns the hosts of each name, separated by commas; a client has none. */
-    private static Map<String, String> hosts(List<String> words) {
-        Map<String, String> hosts = new LinkedHashMap<>();
+    /** Returns the hosts of each name, that of its address first; a client has none. */
+    private static Map<String, List<String>> hosts(List<String> words) {
+        Map<String, List<String>> hosts = new LinkedHashMap<>();
         for (String word : words) {
             int equals = word.indexOf('=');
             String name = equals < 0 ? word : word.substring(0, equals);
-            String host = equals < 0 ? "" : word.substring(equals + 1);
+            List<String> own =
+                    equals < 0 ? List.of() : List.of(word.substring(equals + 1).split(",", -1));
             if (!name.matches("[A-Za-z0-9._-]{1,64}") || name.equals(CA_NAME)) {
                 throw new IllegalArgumentException(
                         "'" + name + "' cannot be the name of a node or client: use letters, digits,"
@@ -98,12 +99,11 @@ final class CertsCommand {
             if (!Platform.fileName(name).equals(name)) {
                 throw new IllegalArgumentException("'" + name + "' cannot be the name of a file here: choose another");
             }
-            if (equals >= 0
-                    && !Stream.of(host.split(",", -1)).allMatch(one -> one.matches("[A-Za-z0-9.-]+|[0-9a-fA-F:]+"))) {
+            if (!own.stream().allMatch(host -> host.matches("[A-Za-z0-9.-]+|[0-9a-fA-F:]+"))) {
                 throw new IllegalArgumentException(
                         "'" + word + "' has no host: write a node as ID=HOST, such as A=10.0.0.1");
             }
-            if (hosts.put(name, host) != null) {
+            if (hosts.put(name, own) != null) {
                 throw new IllegalArgumentException("'" + name + "' is there twice");
             }
         }
@@ -125,16 +125,12 @@ final class CertsCommand {
         return created;
     }
 
-    private void sign(String name, String hostList) throws IOException, GeneralSecurityException {
-        List<String> hosts = Stream.of(hostList.split(",", -1))
-                .flatMap(host -> switch (host) {
-                    case "" -> Stream.<String>empty();
-                    case "localhost" -> Stream.of(host, "127.0.0.1", "::1");
-                    default -> Stream.of(host);
-                })
+    private void sign(String name, List<String> hosts) throws IOException, GeneralSecurityException {
+        List<String> names = hosts.stream()
+                .flatMap(host -> host.equals("localhost") ? Stream.of(host, "127.0.0.1", "::1") : Stream.of(host))
                 .distinct()
                 .toList();
-        write(directory, name, CertificateAuthority.issue(ca, name, hosts));
+        write(directory, name, CertificateAuthority.issue(ca, name, names));
     }
 
     private static void write(Path directory, String name, HeldCertificate certificate) throws IOException {
@@ -154,9 +150,9 @@ final class CertsCommand {
      *
      * @param isFirst whether these are the first nodes of their cluster
      */
-    private static List<String> commands(Path directory, Map<String, String> hostLists, boolean isFirst) {
-        Map<String, String> hosts = new LinkedHashMap<>(hostLists);
-        hosts.replaceAll((id, hostList) -> hostList.split(",", 2)[0]);
+    private static List<String> commands(Path directory, Map<String, List<String>> hostLists, boolean isFirst) {
+        Map<String, String> hosts = new LinkedHashMap<>();
+        hostLists.forEach((id, own) -> hosts.put(id, own.get(0)));
         Map<String, URI> addresses = new LinkedHashMap<>();
         hosts.forEach((id, host) -> {
             long before = addresses.keySet().stream()
@@ -172,12 +168,13 @@ final class CertsCommand {
                     .map(other -> other.getKey() + "=" + other.getValue())
                     .collect(Collectors.joining(","));
             boolean isLocal = Set.of("localhost", "127.0.0.1", "::1").containsAll(hosts.values());
-            String[] ownAndOthers = hostLists.getOrDefault(id, "").split(",", 2);
+            String others =
+                    hostLists.getOrDefault(id, List.of()).stream().skip(1).collect(Collectors.joining(","));
             commands.add(ProgramCommands.node() + " --id " + ShellWord.of(id) + " --port " + address.getPort()
                     + (isLocal ? "" : " --advertise " + address)
                     + (isFirst ? "" : " --join https://RUNNING_NODE:5000")
                     + (isFirst && !peers.isEmpty() ? " --peers " + ShellWord.of(peers) : "")
-                    + (ownAndOthers.length == 2 ? " --hosts " + ownAndOthers[1] : "")
+                    + (others.isEmpty() ? "" : " --hosts " + others)
                     + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
                     + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
                     + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));
