@@ -14,7 +14,6 @@ final class LifecycleMutants {
             Map.entry("a wiped founder ignores the calls of its members", 10L),
             Map.entry("a wiped sole founder keeps its second cluster", 663L),
             Map.entry("a late founder founds its group again with a joiner's vote", 138L),
-            Map.entry("a new log gets its id after its first commands", 472L),
             Map.entry("the catalog ignores the names of fixed groups", 31L),
             Map.entry("a removed node keeps its deleted groups", 6L),
             Map.entry("a name is used again while its deleted group may serve", 76L),
@@ -24,9 +23,9 @@ final class LifecycleMutants {
             Map.entry("a recovery ignores a move that only the catalog knows", 193L),
             Map.entry("wiped founders of several voters go on", 129L),
             Map.entry("a wiped founder takes its recovered cluster for another one", 183L),
-            Map.entry("a missing last log file passes for a shorter log", 71L),
+            Map.entry("a missing last log file passes for a shorter log", 247L),
             Map.entry("a log from a backup forgets its keys", 579L),
-            Map.entry("two logs from one backup begin at one index", 303L),
+            Map.entry("two logs from one backup begin at one index", 369L),
             Map.entry("a second plan keeps the orders of the first", 107L));
 
     private LifecycleMutants() {}
@@ -69,16 +68,6 @@ final class LifecycleMutants {
                                 "(state",
                                 "one log")
                         .and("ElectionEligibility.java", "if (isMemberIn(latest)) {", "if (latest != null) {"),
-                of(
-                                "a new log gets its id after its first commands",
-                                "Leader.java",
-                                "membership.appendLogId(voters);",
-                                "",
-                                "the identity of a log")
-                        .and(
-                                "Founding.java",
-                                "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;",
-                                "return false;"),
                 of(
                                 "the catalog ignores the names of fixed groups",
                                 CATALOG + "Catalog.java",

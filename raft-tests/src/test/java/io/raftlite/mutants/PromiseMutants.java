@@ -132,6 +132,16 @@ final class PromiseMutants {
                         "return member != null && !member.admits(envelope.incarnation());",
                         "return false;",
                         "incarnations"),
+                scripted(
+                                "a new log gets its id after its first commands",
+                                "Leader.java",
+                                "membership.appendLogId(voters);",
+                                "",
+                                "the identity of a log")
+                        .and(
+                                "Founding.java",
+                                "return committedId() == LogId.NONE && server.configuration().logId() != LogId.NONE;",
+                                "return false;"),
                 simulated(
                         "a refusal that comes late proves that entries are lost",
                         "Progress.java",

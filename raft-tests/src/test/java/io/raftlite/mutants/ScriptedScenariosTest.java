@@ -3,6 +3,7 @@ package io.raftlite.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.raftlite.sim.SecondBootstrapScenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,11 @@ class ScriptedScenariosTest {
     @Test
     void answers_from_before_a_removal_count_for_nothing_after_it() {
         assertThat(RejoinScenario.run()).isEmpty();
+    }
+
+    @Test
+    void a_founder_with_one_command_does_not_continue_with_a_second_log() {
+        assertThat(SecondBootstrapScenario.run()).isEmpty();
     }
 
     @Test

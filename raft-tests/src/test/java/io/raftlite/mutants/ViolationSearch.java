@@ -3,10 +3,13 @@ package io.raftlite.mutants;
 import io.raftlite.explore.Scopes;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
+import io.raftlite.sim.SecondBootstrapScenario;
 import io.raftlite.sim.explore.Exploration;
 import io.raftlite.sim.explore.Scope;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Searches for a violation within one class loader; only classes of the JDK cross its border.
@@ -45,9 +48,12 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
         TimerScenario.run();
         JumpScenario.readThroughout();
         ReceivedDatabaseScenario.run();
-        String rejoined = RejoinScenario.run();
-        String violation = rejoined.isEmpty() ? QuiescenceScenario.run() : rejoined;
-        return violation.isEmpty() ? JumpScenario.run() : violation;
+        return Stream.<Supplier<String>>of(
+                        RejoinScenario::run, QuiescenceScenario::run, JumpScenario::run, SecondBootstrapScenario::run)
+                .map(Supplier::get)
+                .filter(violation -> !violation.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private static String explore(List<Scope> scopes, int number) {
