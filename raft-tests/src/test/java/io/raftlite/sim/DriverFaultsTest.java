@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** {@link ReplicaDriver} and the codec of messages, in simulated time. {@code -Draft.first=SEED} gives other runs. */
 class DriverFaultsTest {
@@ -107,6 +109,7 @@ class DriverFaultsTest {
     }
 
     @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
     void members_agree_through_lost_damaged_duplicated_and_reordered_messages_and_crashes() {
         AtomicLong downloads = new AtomicLong();
 
