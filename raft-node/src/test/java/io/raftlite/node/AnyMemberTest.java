@@ -103,7 +103,9 @@ class AnyMemberTest {
         follower.change(ConfigurationChange.of(
                         new ConfigurationChange.Add(NodeId.of("D"), "http://127.0.0.1:" + OneNode.closedPort(), false)))
                 .get(60, TimeUnit.SECONDS);
-        assertThat(follower.status().configuration().contains(NodeId.of("D"))).isTrue();
+        // The other two may have committed the change without this follower.
+        follower.await(status -> status.configuration().contains(NodeId.of("D")), LIMIT)
+                .get(60, TimeUnit.SECONDS);
         assertThatThrownBy(() -> follower.submit(ByteBuffer.allocate(1)).get(60, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(RaftException.Rejected.class)
                 .hasMessageContaining("send 8 bytes");
