@@ -204,6 +204,8 @@ final class LogWriter implements AutoCloseable {
     private void roll(long recordBytes) throws IOException {
         sync();
         writeBack();
+        // A reused file must have lost its old name for good before it gets a new header.
+        fsyncRemoval();
         SegmentHeader before = current.header();
         SegmentHeader header = new SegmentHeader(before.number() + 1, before.logId(), endPosition);
         int tolerated = spares.waiting() + MAX_DELETED_AT_ONCE;

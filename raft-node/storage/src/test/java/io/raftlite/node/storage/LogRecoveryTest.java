@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which logs are refused as damaged, and which incomplete tails are removed. */
 class LogRecoveryTest {
@@ -296,6 +298,24 @@ class LogRecoveryTest {
         assertThat(disk.list()).noneMatch(name -> name.endsWith(".tmp"));
         write(result.writer(), 27, 27);
         assertThat(recover(512).state().lastIndex()).isEqualTo(27);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    void a_segment_whose_removal_was_not_fsynced_survives_a_power_cut_during_its_reuse(int operations)
+            throws IOException {
+        LogWriter writer = writeInSmallSegments(20);
+        snapshot(20);
+        // The rename of the oldest segment succeeds, and the fsync of the directory does not.
+        disk.setFullToWritesFrom(disk.operations() + 2);
+        assertThatThrownBy(() -> writer.compact(20)).isInstanceOf(DiskFullException.class);
+        disk.setFullToWrites(false);
+
+        disk.crashAt(disk.operations() + operations);
+        assertThatThrownBy(() -> write(writer, 21, 40)).isInstanceOf(FaultyDisk.CrashedException.class);
+        disk.cut();
+
+        assertThat(recover(512).state().lastIndex()).isGreaterThanOrEqualTo(20);
     }
 
     @Test
