@@ -5,6 +5,7 @@ import io.raftlite.Message;
 import io.raftlite.Status;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,6 +22,16 @@ final class DeliveryChecker implements Observer {
     @Override
     public void onSend(SimServer server, Message message) {
         sent.add(message);
+        // A link sends an append without its entries if it has dropped the one before; see SendQueue.trimAfterGap.
+        if (message instanceof Message.AppendRequest append) {
+            sent.add(new Message.AppendRequest(
+                    append.envelope(),
+                    append.term(),
+                    append.previous(),
+                    List.of(),
+                    append.leaderCommit(),
+                    append.readSequence()));
+        }
     }
 
     @Override

@@ -77,6 +77,19 @@ class EngineFaultsTest {
         search(LongStream.of(3_981));
     }
 
+    /** In this run the removal of a segment is not fsynced for want of space, and the power fails while its file is reused. */
+    @Test
+    void a_reused_segment_does_not_return_under_its_old_name() {
+        search(LongStream.of(5_541));
+    }
+
+    /** These runs have a pause that begins within a step, an append that a link trims, and a write after a reset. */
+    @Test
+    @Tag("long")
+    void the_checks_accept_what_real_processes_and_links_do() {
+        search(LongStream.of(4_037, 5_091, 6_454));
+    }
+
     private static LongStream seeds(int count) {
         long first = Long.getLong("raft.first", 1);
         return LongStream.range(first, first + count);

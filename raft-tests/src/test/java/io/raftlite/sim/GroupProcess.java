@@ -56,7 +56,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
     /** When the group's next step is due, for input or for a deadline; in simulated time. */
     private long stepDueNanos = Long.MAX_VALUE;
 
-    /** The end of the last pause before the last step. */
+    /** The end of the last pause that had begun at the last step. */
     private long pausedUntilNanos;
 
     GroupProcess(GroupContext context, RaftConfig config, DataDirectory data) {
@@ -215,7 +215,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
     /** Checks that the event loop runs a group's step in time; the next heartbeat would hide a missed wake-up. */
     private void requirePrompt(Replica replica) {
         boolean wasPaused = context.host.pausedUntilNanos() != pausedUntilNanos;
-        long lateNanos = wasPaused ? 0 : group.now() - stepDueNanos;
+        long lateNanos = wasPaused ? 0 : group.now() - Math.max(stepDueNanos, pausedUntilNanos);
         SafetyChecker.require(
                 lateNanos <= MAX_STEP_DELAY_NANOS,
                 () -> "a group waits too long for its step: " + lateNanos / FaultContext.MILLI + " ms at " + server);

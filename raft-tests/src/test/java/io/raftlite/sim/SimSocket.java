@@ -160,6 +160,10 @@ final class SimSocket implements SimulatedLinks.Socket {
     }
 
     private void arrive(ByteBuffer bytes) {
+        // The process may write before it learns of a reset. TCP delivers nothing after a gap.
+        if (isForgotten) {
+            return;
+        }
         if (bytes.remaining() <= bytesToReset) {
             bytesToReset -= bytes.remaining();
             peer.arrived.add(bytes);
