@@ -90,10 +90,15 @@ final class StallPhase {
         }
         int changes = 0;
         long leaderTerm = term;
+        long leaderDelayNanos = 0;
         for (long endNanos = world.now() + ALL_SLOW.toNanos(); world.step(endNanos); ) {
-            long current = world.leader().map(leader -> leader.status().term()).orElse(0L);
-            changes += current > leaderTerm ? 1 : 0;
-            leaderTerm = Math.max(leaderTerm, current);
+            SimServer leader = world.leader().orElse(null);
+            if (leader != null && leader.status().term() > leaderTerm) {
+                // Further changes to ever faster machines end at the fastest one, so they are no circle.
+                changes += leader.machineDelayNanos() < leaderDelayNanos ? 0 : 1;
+                leaderDelayNanos = leader.machineDelayNanos();
+                leaderTerm = leader.status().term();
+            }
         }
         // A slow machine shows who does better, so only a leader whose backlog has grown beyond that of another one
         // gives way.

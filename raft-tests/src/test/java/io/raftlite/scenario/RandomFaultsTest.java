@@ -67,6 +67,11 @@ class RandomFaultsTest {
                         .map(SoakRecord::new));
     }
 
+    @Test
+    void leadership_may_pass_twice_if_each_successor_is_faster() {
+        assertThat(RandomRun.of(RunPlan.of(5_744)).acknowledged()).isPositive();
+    }
+
     private static void search(int seeds, Optional<SoakRecord> record) {
         long first = Long.getLong("raft.first", record.map(SoakRecord::next).orElse(1L));
         RunTotals totals = new RunTotals();
