@@ -46,6 +46,7 @@ final class QuiescencePhase {
         }
         stopNonMembers();
         world.run(MAX_MESSAGE_DELAY);
+        startReturnedMembers();
         await("all members sleep when nothing happens", MAX_TIME_TO_QUIESCE, world::isQuiescent);
         long sent = world.network().sent();
         world.run(QUIESCENT_TIME);
@@ -75,6 +76,16 @@ final class QuiescencePhase {
         for (SimServer server : world.servers()) {
             if (server.isRunning() && !world.configuration().contains(server.id())) {
                 server.crash();
+            }
+        }
+    }
+
+    /** An operator who replaces a damaged server may have added it again since it was stopped. */
+    private void startReturnedMembers() {
+        for (SimServer server : world.servers()) {
+            if (!server.isRunning() && world.configuration().contains(server.id())) {
+                server.start();
+                world.run(MAX_MESSAGE_DELAY);
             }
         }
     }
