@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.RaftConfig;
+import io.raftlite.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,6 +14,12 @@ final class Nemesis {
      * all followers must catch up.
      */
     private static final Duration RECOVERY = Duration.ofSeconds(8);
+
+    /**
+     * A candidate whose requests were lost waits three times as long as its write took, because the disks of its voters may be as
+     * slow. {@link #RECOVERY} has that time once. The rest counts only if the faults end during a candidacy.
+     */
+    private static final Duration REST_OF_CANDIDACY = Duration.ofSeconds(10);
 
     private final Simulation world;
     private boolean over;
@@ -52,11 +59,13 @@ final class Nemesis {
                 ProcessFaults.setPriority(server, RaftConfig.MAX_PRIORITY);
             }
         }
+        boolean hasCandidate = world.servers().stream()
+                .anyMatch(server -> server.isRunning() && server.status().role() == Status.RoleName.CANDIDATE);
+        Duration limit = hasCandidate ? RECOVERY.plus(REST_OF_CANDIDACY) : RECOVERY;
         long since = world.now();
         world.awaitCalm();
         long millis = (world.now() - since) / FaultContext.MILLI;
         SafetyChecker.require(
-                millis <= RECOVERY.toMillis(),
-                "the cluster recovered only " + millis + " ms after the faults had ended");
+                millis <= limit.toMillis(), "the cluster recovered only " + millis + " ms after the faults had ended");
     }
 }

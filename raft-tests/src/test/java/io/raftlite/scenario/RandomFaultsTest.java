@@ -72,6 +72,17 @@ class RandomFaultsTest {
         assertThat(RandomRun.of(RunPlan.of(5_744)).acknowledged()).isPositive();
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {17_985_735_360_888L, 17_985_735_362_212L})
+    void a_server_that_is_added_again_in_the_idle_phase_is_started(long seed) {
+        assertThat(RandomRun.of(RunPlan.of(seed)).acknowledged()).isPositive();
+    }
+
+    @Test
+    void a_candidate_may_wait_three_times_as_long_as_its_stalled_write() {
+        assertThat(RandomRun.of(RunPlan.of(17_985_735_362_741L)).acknowledged()).isPositive();
+    }
+
     private static void search(int seeds, Optional<SoakRecord> record) {
         long first = Long.getLong("raft.first", record.map(SoakRecord::next).orElse(1L));
         RunTotals totals = new RunTotals();
