@@ -4,6 +4,7 @@ import static io.raftlite.node.config.NodeTuning.format;
 import static io.raftlite.node.config.NodeTuning.require;
 import static java.util.Objects.requireNonNull;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.common.Platform;
 import io.raftlite.http.Wire;
@@ -146,6 +147,7 @@ public record NodeConfig(
         private Duration drain = Duration.ZERO;
         private Duration checkData = Duration.ZERO;
         private Optional<BackupSchedule.Settings> backups = Optional.empty();
+        private Bootstrap bootstrap = Bootstrap.MAJORITY;
         private long firstIndex = 1;
         private Optional<Path> restore = Optional.empty();
         private Optional<Boolean> hidesCommands = Optional.empty();
@@ -361,6 +363,17 @@ public record NodeConfig(
         }
 
         /**
+         * Sets which founding members must have responded that they have no data, or the same backup, before this node helps to
+         * start a new cluster; {@link Bootstrap#MAJORITY} by default. Give every founding member {@link Bootstrap#ALL} if they are on
+         * several machines: then the first start needs all of them, and members that have lost their disks start no second cluster
+         * while another founder has data or is unreachable. It has no effect on a node with data, or with {@link NodeConfig#joining}.
+         */
+        public Builder bootstrap(Bootstrap policy) {
+            this.bootstrap = requireNonNull(policy, "bootstrap");
+            return this;
+        }
+
+        /**
          * Sets the index of the first entry in a new cluster, and its first term; 1 by default. Give all founding members
          * the same. A cluster that replaces another one begins above the numbers of that one, so that its fencing tokens
          * are greater. Needs a data directory; after the first start, and with {@link NodeConfig#joining}, it has no effect.
@@ -444,6 +457,7 @@ public record NodeConfig(
                                     drain,
                                     checkData,
                                     backups,
+                                    bootstrap,
                                     firstIndex,
                                     restore,
                                     hidesCommands.orElse(tokens.isPresent()),

@@ -3,14 +3,18 @@ package io.raftlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.config.GroupConfigs;
+import io.raftlite.node.config.GroupSpec;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -47,6 +51,21 @@ class NodeConfigTest {
 
         assertThat(config.settings().retryTimeout()).isEqualTo(Duration.ofSeconds(3));
         assertThat(config.settings().callbackExecutor()).containsSame(direct);
+    }
+
+    @Test
+    void a_majority_bootstraps_by_default() {
+        assertThat(one().build().settings().bootstrap()).isEqualTo(Bootstrap.MAJORITY);
+    }
+
+    @Test
+    void a_group_has_the_bootstrap_policy_of_its_node() {
+        NodeConfig node = one().bootstrap(Bootstrap.ALL).build();
+
+        GroupSpec orders = new GroupSpec("orders", GroupSpec.Type.FIXED);
+        NodeConfig group = node.inGroup(orders, node.self(), new TreeMap<>(node.members()), Optional.empty());
+
+        assertThat(group.settings().bootstrap()).isEqualTo(Bootstrap.ALL);
     }
 
     @Test

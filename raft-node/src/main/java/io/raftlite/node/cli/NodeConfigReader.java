@@ -1,5 +1,6 @@
 package io.raftlite.node.cli;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.common.Durations;
@@ -114,6 +115,7 @@ final class NodeConfigReader {
                 .hosts(hosts())
                 .drain(Durations.parse("--drain", settings.get(Setting.DRAIN)))
                 .checkData(Durations.parse("--check-data", settings.get(Setting.CHECK_DATA)))
+                .bootstrap(bootstrap())
                 .firstIndex(firstIndex());
         if (settings.isSet(Setting.RESTORE)) {
             node.restore(path(Setting.RESTORE));
@@ -325,6 +327,15 @@ final class NodeConfigReader {
         }
         return Long.parseLong(form.group(1))
                 << (10 * UNITS.indexOf(form.group(2).toUpperCase(Locale.ROOT)));
+    }
+
+    private Bootstrap bootstrap() {
+        String text = settings.get(Setting.BOOTSTRAP);
+        return switch (text) {
+            case "majority" -> Bootstrap.MAJORITY;
+            case "all" -> Bootstrap.ALL;
+            default -> throw new IllegalArgumentException("--bootstrap: '" + text + "' is neither majority nor all");
+        };
     }
 
     private long firstIndex() {

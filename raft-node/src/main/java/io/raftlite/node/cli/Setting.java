@@ -20,6 +20,10 @@ public enum Setting {
             "false",
             "host any number of stores, which 'raft-client groups create' makes; the same at every node"),
     CLUSTER("cluster", "raft", "the name of the cluster; the same at every node"),
+    BOOTSTRAP(
+            "bootstrap",
+            "majority",
+            "which founding nodes must be up and empty to start a new cluster: a majority, or all, which is safer"),
     FIRST_INDEX(
             "first-index",
             "1",

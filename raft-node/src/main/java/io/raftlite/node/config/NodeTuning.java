@@ -1,5 +1,6 @@
 package io.raftlite.node.config;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.EntryId;
 import io.raftlite.RaftConfig;
 import io.raftlite.http.Wire;
@@ -27,6 +28,7 @@ public record NodeTuning(
         Duration drain,
         Duration checkData,
         Optional<BackupSchedule.Settings> backups,
+        Bootstrap bootstrap,
         long firstIndex,
         Optional<Path> restore,
         boolean hidesCommands,

@@ -3,6 +3,7 @@ package io.raftlite.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.node.NodeConfig;
 import java.net.URI;
@@ -133,6 +134,36 @@ class NodeConfigReaderTest {
         with(Setting.PRIORITY, priority);
 
         assertRefused().hasMessage("--priority: '" + priority + "' is not in 0..100");
+    }
+
+    @Test
+    void a_majority_bootstraps_by_default() {
+        assertThat(config().settings().bootstrap()).isEqualTo(Bootstrap.MAJORITY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"majority,MAJORITY", "all,ALL"})
+    void the_bootstrap_policy_is_read(String text, Bootstrap policy) {
+        with(Setting.BOOTSTRAP, text);
+
+        assertThat(config().settings().bootstrap()).isEqualTo(policy);
+    }
+
+    @Test
+    void the_bootstrap_policy_is_accepted_beside_join() {
+        with(Setting.JOIN, "http://localhost:5001");
+        with(Setting.BOOTSTRAP, "all");
+
+        assertThat(config().settings().bootstrap()).isEqualTo(Bootstrap.ALL);
+        assertThat(result().warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "ALL", "3", ""})
+    void a_bootstrap_policy_is_one_of_two(String policy) {
+        with(Setting.BOOTSTRAP, policy);
+
+        assertRefused().hasMessage("--bootstrap: '" + policy + "' is neither majority nor all");
     }
 
     @ParameterizedTest
