@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -208,12 +209,21 @@ public final class SimFiles {
     }
 
     /** Returns attributes with only an owner and a file key. */
-    public static <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options) {
-        String key = path.toString();
+    public static <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options)
+            throws IOException {
+        // The key of a directory becomes the name of its lock, so it must be the same in each run.
+        Object key = type == BasicFileAttributes.class && !isDirectory(path)
+                ? ownVolume().fileKey(path)
+                : path.toString();
         return type.cast(Proxy.newProxyInstance(
                 SimFiles.class.getClassLoader(),
                 new Class<?>[] {type},
                 (proxy, method, arguments) -> method.getName().equals("owner") ? OWNER : key));
+    }
+
+    /** Returns attributes that equal no earlier ones, as if the directory had just changed. */
+    public static Map<String, Object> readAttributes(Path directory, String names, LinkOption... options) {
+        return Map.of("ctime", new Object());
     }
 
     public static <V extends FileAttributeView> V getFileAttributeView(

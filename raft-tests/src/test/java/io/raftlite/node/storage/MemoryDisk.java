@@ -218,6 +218,10 @@ final class MemoryDisk implements Disk {
         return content;
     }
 
+    Object key(String name) {
+        return names.get(name);
+    }
+
     byte[] bytes(String name) {
         return names.get(name).written.clone();
     }

@@ -220,6 +220,14 @@ public final class MemoryVolume {
         return directory(file.getParent()).bytes(name(file));
     }
 
+    /** Returns what identifies a file, also after a rename. No fault applies. */
+    public Object fileKey(Path file) throws NoSuchFileException {
+        if (!exists(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        return directory(file.getParent()).key(name(file));
+    }
+
     /** Cuts a file durably, or deletes it for a negative size. No fault applies. */
     public void damage(Path file, long keptBytes) {
         try {

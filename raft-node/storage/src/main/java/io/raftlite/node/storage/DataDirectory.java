@@ -39,7 +39,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String UPLOAD = "upload";
     private static final String PROBE = "check";
     private static final String DELETED = "deleted";
-    private static final String WRONG = "wrong-data";
+    static final String WRONG = "wrong-data";
     private static final String WIPED = "wiped";
     private static final String TEMPORARY = ".tmp";
     private static final Pattern LEFTOVER =

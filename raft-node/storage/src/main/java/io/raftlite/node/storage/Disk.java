@@ -65,8 +65,32 @@ interface Disk {
     /** Creates an empty file that grows when it is written, and replaces one with that name. */
     File create(String name) throws IOException;
 
-    /** Opens an existing file. */
+    /**
+     * Opens an existing file.
+     *
+     * @throws ReplacedFileException as {@link #requireSameFile} does
+     */
     File open(String name) throws IOException;
+
+    /** Opens the file that has this name now for reading, even if it has replaced another file. */
+    default File openCopy(String name) throws IOException {
+        return open(name);
+    }
+
+    /**
+     * Checks that a file exists, and that a segment or spare file is still the one that this object has created or opened first.
+     *
+     * @throws java.nio.file.NoSuchFileException if no file has the name
+     * @throws ReplacedFileException if another file has it
+     */
+    default void requireSameFile(String name) throws IOException {
+        var unused = writtenAt(name);
+    }
+
+    /** Like {@link #requireSameFile} for the current segment, but cheap enough for each fsync. Does nothing on Windows. */
+    default void requireSameFileAfterWrite(String name) throws IOException {
+        requireSameFile(name);
+    }
 
     /** Renames a file atomically, and replaces one with the new name. */
     void rename(String from, String to) throws IOException;

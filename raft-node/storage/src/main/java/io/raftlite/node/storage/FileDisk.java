@@ -51,6 +51,7 @@ final class FileDisk implements Disk {
     private final Path directory;
     private final Consumer<IOException> onFailedSync;
     private final Reclaimer reclaimer;
+    private final FileKeys keys;
 
     /**
      * Counts the fsyncs that have found no space. Such an fsync may drop all unwritten pages of its file, also those of
@@ -73,6 +74,7 @@ final class FileDisk implements Disk {
         this.reclaimer = reclaimer;
         this.fullDiskFsyncs = fullDiskFsyncs;
         this.directory = directory;
+        this.keys = new FileKeys(directory, FileKeys.Source.SYSTEM);
         this.onFailedSync = onFailedSync;
     }
 
@@ -141,6 +143,8 @@ final class FileDisk implements Disk {
     public File create(String name) throws IOException {
         File file = createEmpty(name);
         try {
+            keys.forget(name);
+            keys.remember(name);
             fsyncName(name);
             return file;
         } catch (IOException failure) {
@@ -181,6 +185,9 @@ final class FileDisk implements Disk {
     }
 
     private IOException explain(IOException failure, long bytes) {
+        if (failure instanceof ReplacedFileException) {
+            return failure;
+        }
         IOException explained = DiskSpace.explain(directory, failure, bytes);
         if (explained instanceof DiskFullException && !(explained instanceof DiskFullException.NoDescriptor)) {
             reclaimer.reclaimSoon();
@@ -190,7 +197,37 @@ final class FileDisk implements Disk {
 
     @Override
     public File open(String name) throws IOException {
-        return new OpenFile(openToWrite(name));
+        keys.remember(name);
+        return new OpenFile(openSameFile(name));
+    }
+
+    /** The check comes after the opening, so that no replacement fits between the two. */
+    private FileChannel openSameFile(String name) throws IOException {
+        FileChannel channel = openToWrite(name);
+        try {
+            if (keys.isKnown(name)) {
+                keys.requireSameFile(name);
+            }
+            return channel;
+        } catch (IOException failure) {
+            channel.close();
+            throw failure;
+        }
+    }
+
+    @Override
+    public File openCopy(String name) throws IOException {
+        return openToRead(name);
+    }
+
+    @Override
+    public void requireSameFile(String name) throws IOException {
+        keys.requireSameFile(name);
+    }
+
+    @Override
+    public void requireSameFileAfterWrite(String name) throws IOException {
+        keys.requireSameFileAfterWrite(name, System.nanoTime());
     }
 
     private FileChannel openToWrite(String name) throws IOException {
@@ -215,6 +252,7 @@ final class FileDisk implements Disk {
         attempt(
                 MIN_FREE_BYTES,
                 () -> Files.move(directory.resolve(from), directory.resolve(to), StandardCopyOption.ATOMIC_MOVE));
+        keys.rename(from, to);
         fsyncName(to);
     }
 
@@ -222,6 +260,7 @@ final class FileDisk implements Disk {
     public void delete(String name) throws IOException {
         Path file = directory.resolve(name);
         attempt(MIN_FREE_BYTES, () -> Files.deleteIfExists(Platform.IS_WINDOWS ? moveAside(file) : file));
+        keys.forget(name);
     }
 
     /** Windows may keep the name of a deleted file until its last reader closes it, and refuses every use of that name. */
@@ -279,7 +318,7 @@ final class FileDisk implements Disk {
 
         private FileChannel channel() throws IOException {
             if (reopenName != null) {
-                channel = openToWrite(reopenName);
+                channel = openSameFile(reopenName);
                 reopenName = null;
             }
             return channel;

@@ -53,6 +53,8 @@ public final class GroupsDirectory implements AutoCloseable {
         }
     }
 
+    private record LogDisk(long logId, Disk disk) {}
+
     private static final Logger logger = LoggerFactory.getLogger(DataDirectory.class);
     private static final String GROUPS = "groups";
     private static final String SHARED = SharedLog.NAME;
@@ -85,6 +87,12 @@ public final class GroupsDirectory implements AutoCloseable {
     private final AtomicLong begunRounds = new AtomicLong();
     private final AtomicLong fullDiskFsyncs = new AtomicLong();
     private final Set<String> open = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The disk of each group from its opening until its last checkpoint. That disk knows the group's files, so a checkpoint refuses a
+     * copy of them: the original would lack the writes when it is put back.
+     */
+    private final Map<String, LogDisk> disks = new ConcurrentHashMap<>();
 
     /** Whether the directory of all groups is known to be durable, with its parents. */
     private volatile boolean isGroupsDurable;
@@ -233,6 +241,7 @@ public final class GroupsDirectory implements AutoCloseable {
                 makeComplete(group);
                 trash.add(group, directory);
             }
+            disks.remove(group);
             // Also without a directory: the fsync of an earlier attempt may have failed.
             if (Files.isDirectory(data.resolve(GROUPS))) {
                 disk(data.resolve(GROUPS)).fsyncDirectory();
@@ -402,8 +411,10 @@ public final class GroupsDirectory implements AutoCloseable {
 
     private final class Directories implements SharedLog.Groups {
         @Override
-        public Disk directory(String group) {
-            return disk(of(data, group));
+        public Disk directory(String group) throws IOException {
+            StaleCopy.requireUnmarked(of(data, group));
+            LogDisk known = disks.get(group);
+            return known == null ? disk(of(data, group)) : known.disk();
         }
 
         @Override
@@ -470,6 +481,7 @@ public final class GroupsDirectory implements AutoCloseable {
         /** Checkpoints and recovers the log {@code logId}, and creates its marker file, which the recovery makes durable. */
         WriteAheadLog open(Disk disk, long logId, Recoverer recoverer) throws IOException {
             Optional<String> found = marker(disk);
+            disks.computeIfPresent(group, (same, earlier) -> earlier.logId() == logId ? earlier : null);
             // Also without a marker, which a copy of the directory may lack.
             checkpoint(group);
             if (found.isEmpty()) {
@@ -484,6 +496,7 @@ public final class GroupsDirectory implements AutoCloseable {
             try {
                 WriteAheadLog opened = recoverer.recover();
                 opened.recovery().writer().releaseDescriptors();
+                disks.put(group, new LogDisk(logId, disk));
                 logs.put(this, opened);
                 if (diskFailure().isDone()) {
                     opened.halt(diskFailure().join());
@@ -506,6 +519,7 @@ public final class GroupsDirectory implements AutoCloseable {
             logs.remove(this);
             open.remove(group);
             checkpoint(group);
+            disks.remove(group, new LogDisk(logId, disk));
             requireNothingLost(data.resolve(SHARED), logId);
             disk.delete(marker);
         }

@@ -72,6 +72,14 @@ final class LogCheck {
         }
     }
 
+    /** Verifies the records of one segment up to {@code endPosition} at once, and throws if one is missing or damaged. */
+    void verifyAll(Segment segment, long endPosition) throws IOException {
+        position = segment.header().startPosition();
+        while (position < endPosition) {
+            verifyRecords(segment, endPosition);
+        }
+    }
+
     private void verifyHeaders(Segment segment) throws IOException {
         SegmentHeader header = SegmentHeader.read(segment.fileName(), segment.file());
         if (DataDirectory.read(disk).incarnation() != header.logId()) {

@@ -140,6 +140,7 @@ final class LogWorker {
 
     private void fail(long sequence, Throwable failure) {
         logger.error("{} [DISK] a write failed, the node halts sequence={}", name, sequence, failure);
+        writer.markStaleCopy();
         listener.persistFailed(sequence, failure);
     }
 
@@ -214,6 +215,7 @@ final class LogWorker {
             return true;
         } catch (IOException | RuntimeException failure) {
             logger.error("{} [DISK] a read failed, the node halts from={}", name, load.from(), failure);
+            writer.markStaleCopy();
             listener.loadFailed(load.id(), failure);
             return false;
         }

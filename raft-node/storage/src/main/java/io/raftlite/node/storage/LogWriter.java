@@ -9,11 +9,14 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes records to segments, and reads entries. Single-threaded.
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * data may be lost, and a second fsync proves nothing.
  */
 final class LogWriter implements AutoCloseable {
+    private static final Logger logger = LoggerFactory.getLogger(WriteAheadLog.class);
     private static final int BUFFER_BYTES = 1 << 20;
     /** How often a cleaner may happen to delete a new file between its reservation and its use. */
     private static final int MAX_DELETED_AT_ONCE = 5;
@@ -49,6 +53,12 @@ final class LogWriter implements AutoCloseable {
 
         /** Writes the copied records from {@code offset} on to their segment, unless a checkpoint has done so. */
         void writeBack(Segment segment, long offset) throws IOException;
+
+        /** Returns the offset of the first record of a segment that no checkpoint has written to its file yet. */
+        OptionalLong firstPendingOffset(SegmentHeader segment);
+
+        /** Calls {@link LogWriter#markStaleCopy} for the shared log's own files. */
+        void markStaleCopy();
 
         /** Verifies the next part of the shared log's own files, if that is due. */
         void checkFiles() throws IOException;
@@ -81,6 +91,10 @@ final class LogWriter implements AutoCloseable {
     private long endPosition;
     private long writtenPosition;
     private volatile long durablePosition;
+    /** The durable position at the last {@link #requireFiles}. No later record has been acknowledged. */
+    private long confirmedPosition;
+
+    private boolean isCopyChecked;
     /** The offset from which the current segment may lack records that are only in the shared log; 0 if it lacks none. */
     private long deferredOffset;
 
@@ -102,6 +116,7 @@ final class LogWriter implements AutoCloseable {
         this.endPosition = endPosition;
         this.writtenPosition = endPosition;
         this.durablePosition = endPosition;
+        this.confirmedPosition = endPosition;
         this.current = segments.get(segments.size() - 1);
         segments.forEach(this::add);
     }
@@ -203,6 +218,7 @@ final class LogWriter implements AutoCloseable {
 
     private void roll(long recordBytes) throws IOException {
         sync();
+        requireAllFiles();
         writeBack();
         // A reused file must have lost its old name for good before it gets a new header.
         fsyncRemoval();
@@ -216,20 +232,27 @@ final class LogWriter implements AutoCloseable {
                 throw new StorageException("another program keeps deleting the files wal-*.tmp; stop that program");
             }
         }
+        // If the directory was replaced meanwhile, the new segment is in the copy, and only the older ones show that.
+        requireAllFiles();
     }
 
-    /** Makes a spare file the current segment. Returns false if it is gone: cleaners delete files that end with {@code .tmp}. */
+    /** Makes a spare file the current segment. Returns false if it is gone or replaced: cleaners delete files that end with {@code .tmp}. */
     private boolean tryRoll(Spare spare, SegmentHeader header) throws IOException {
         isRolling = true;
         try {
             Segment next;
             try {
+                disk.requireSameFile(spare.name());
                 ByteBuffer end = ByteBuffer.allocate(WalFormat.HEADER_BYTES);
                 WalFormat.encodeEnd(endPosition, durablePosition, end);
                 spare.file().write(SegmentHeader.BYTES, end.flip());
                 next = create(disk, spare, header);
             } catch (NoSuchFileException deleted) {
                 spare.file().close();
+                return false;
+            } catch (ReplacedFileException replaced) {
+                spare.file().close();
+                disk.delete(spare.name());
                 return false;
             }
             current.header().markNext(current.file());
@@ -259,6 +282,8 @@ final class LogWriter implements AutoCloseable {
         fsyncRemoval();
         while (segments.size() > 1 && segments.get(1).header().startPosition() <= needed) {
             Segment oldest = segments.get(0);
+            // A copy may lack the snapshot that makes this segment unnecessary.
+            requireFile(oldest.fileName());
             removalIsUnsynced = true;
             if (sharedLog == null) {
                 spares.reuse(oldest);
@@ -365,18 +390,57 @@ final class LogWriter implements AutoCloseable {
     }
 
     /**
-     * Throws if the identity or a segment was deleted; checks at most every {@link #FILE_CHECK_NANOS}. Writes to a deleted file
-     * that is still open succeed, so without this the node would acknowledge entries and votes that no restart finds.
+     * Throws if a file was deleted or replaced. It must be called between each {@link #sync} and the acknowledgment: writes to such a
+     * file succeed while it is open, so the node would acknowledge entries and votes that no restart finds.
+     *
+     * <p>Each call checks the current segment by its whole path, and so the directory and the links to it. The identity and the older
+     * segments get no writes, and are checked every {@link #FILE_CHECK_NANOS}.
      */
     void requireFiles() throws IOException {
         long now = System.nanoTime();
         if (now - nextFileCheckNanos >= 0) {
-            requireFile(IdentityFile.NAME);
-            for (Segment segment : segments) {
-                requireFile(segment.fileName());
-            }
+            requireAllFiles();
             nextFileCheckNanos = now + FILE_CHECK_NANOS;
+        } else {
+            noticingDeletion(() -> disk.requireSameFileAfterWrite(current.fileName()));
         }
+        confirmedPosition = durablePosition;
+    }
+
+    private void requireAllFiles() throws IOException {
+        requireFile(IdentityFile.NAME);
+        for (Segment segment : segments) {
+            requireFile(segment.fileName());
+        }
+    }
+
+    /** Marks the directory if a {@link StaleCopy} has replaced the files. Called when the log ends, for whatever reason. */
+    void markStaleCopy() {
+        try {
+            if (isCopyChecked || !StaleCopy.hasReplaced(disk, segments)) {
+                return;
+            }
+            isCopyChecked = true;
+            SharedLogHandle shared = sharedLog;
+            if (shared != null) {
+                shared.markStaleCopy();
+            }
+            StaleCopy.markIfIncomplete(disk, segments, this::requiredPosition);
+        } catch (IOException failure) {
+            logger.warn("[DISK] cannot check whether a stale copy has replaced the log: {}", failure.toString());
+        }
+    }
+
+    /** Returns the end of the acknowledged records of a segment that a restart can find only in its own file. */
+    private long requiredPosition(Segment segment) {
+        long start = segment.header().startPosition();
+        int next = segments.indexOf(segment) + 1;
+        long end = next == segments.size()
+                ? confirmedPosition
+                : Math.min(confirmedPosition, segments.get(next).header().startPosition());
+        SharedLogHandle shared = sharedLog;
+        OptionalLong pending = shared == null ? OptionalLong.empty() : shared.firstPendingOffset(segment.header());
+        return pending.isEmpty() ? end : Math.min(end, start + pending.getAsLong() - SegmentHeader.BYTES);
     }
 
     /** Requires the files, and verifies some of their durable records if that is due. */
@@ -412,8 +476,12 @@ final class LogWriter implements AutoCloseable {
     }
 
     private void requireFile(String name) throws IOException {
+        noticingDeletion(() -> disk.requireSameFile(name));
+    }
+
+    private static void noticingDeletion(Step check) throws IOException {
         try {
-            var unused = disk.writtenAt(name);
+            check.run();
         } catch (NoSuchFileException gone) {
             throw new StorageException(gone.getFile() + " was deleted or moved while the node ran", gone);
         }
@@ -503,6 +571,9 @@ final class LogWriter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        markStaleCopy();
+        // After this, the directory may be moved.
+        isCopyChecked = true;
         for (Segment segment : segments) {
             segment.file().close();
         }

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +62,8 @@ final class SharedLog {
 
     /** The directories of the groups, to which a checkpoint writes. */
     interface Groups {
-        Disk directory(String group);
+        /** Returns the directory of a group; throws if its pending writes must not go there, and stay pending. */
+        Disk directory(String group) throws IOException;
 
         /** Records durably that writes of a log are dropped, because its directory is gone. It may come back. */
         void lost(SegmentId segmentId) throws IOException;
@@ -150,6 +152,20 @@ final class SharedLog {
             @Override
             public void writeBack(Segment segment, long offset) throws IOException {
                 SegmentWrite.writeAll(segment.file(), pending(segmentId(segment.header()), offset));
+            }
+
+            @Override
+            public OptionalLong firstPendingOffset(SegmentHeader segment) {
+                return pending(segmentId(segment), 0).stream()
+                        .mapToLong(SegmentWrite::offset)
+                        .findFirst();
+            }
+
+            @Override
+            public void markStaleCopy() {
+                synchronized (writer) {
+                    writer.markStaleCopy();
+                }
             }
 
             @Override
@@ -296,6 +312,7 @@ final class SharedLog {
         } catch (DiskFullException full) {
             return false;
         } catch (IOException | RuntimeException | Error failed) {
+            writer.markStaleCopy();
             groups.failure().complete(new IOException(failed.toString(), failed));
             throw groups.failure().join();
         }

@@ -26,7 +26,7 @@ final class StorageErrors {
         if (failure instanceof StorageException sentence) {
             return String.valueOf(sentence.getMessage());
         }
-        if (failure instanceof DiskFullException.NoDescriptor) {
+        if (failure instanceof DiskFullException.NoDescriptor || failure instanceof ReplacedFileException) {
             return String.valueOf(failure.getMessage());
         }
         if (DataDirectory.isFull(failure)) {
