@@ -16,6 +16,7 @@ import java.util.OptionalLong;
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
  * @param commandLevel the version of the commands that the state machine knows
  * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
+ * @param bootstrap {@code majority} or {@code all}; empty for a node that joins, in a run-time group, and before release 1.5
  * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
  * @param conditions what is wrong with this member; empty before release 1.4, which has only the fields that are derived from them
  */
@@ -62,6 +63,7 @@ public record StatusResponse(
         boolean awaitsRestart,
         @Omitted Optional<List<String>> givesUp,
         boolean foundsAlone,
+        @Omitted String bootstrap,
         boolean forwards,
         @Omitted boolean standby,
         Optional<String> unready,

@@ -28,8 +28,7 @@ record MemberAdvice(String group) {
      * @param zone that of the new node, or {@link #ANY_ZONE}; empty for none
      */
     static String join(URI member, StatusResponse status, boolean hasGroups, String zone) {
-        String host = member.getHost();
-        boolean isHere = host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
+        boolean isHere = Machines.isLoopback(member);
         return "raft-node " + (hasGroups ? "--groups " : "")
                 + (zone.isEmpty() ? "" : "--zone " + DisplayText.shellQuoted(zone) + " ")
                 + "--id NEW-ID "

@@ -50,19 +50,29 @@ final class NodeFindings {
     }
 
     /**
-     * Returns a remark for each node that has fellow members, but would found a cluster alone on an empty disk.
+     * Returns a remark for each node that has fellow members, but would found a cluster alone on an empty disk, and one remark
+     * for all other founders that would do so as a majority.
      *
      * @param reports those of one cluster, or of all groups
      */
     static List<Finding> ofFounders(List<StatusReport> reports) {
         Map<URI, Finding> found = new TreeMap<>();
+        Map<URI, String> withMajority = new TreeMap<>();
         for (StatusReport report : reports) {
+            StatusReport node = report.ofNode();
             if (report.response().foundsAlone()) {
-                StatusReport node = report.ofNode();
                 contact(report).ifPresent(contact -> found.putIfAbsent(node.url(), foundsAlone(node, contact)));
+            } else if (report.response().bootstrap().equals("majority") && Machines.areSeveral(report.members())) {
+                withMajority.putIfAbsent(node.url(), node.name());
             }
         }
-        return List.copyOf(found.values());
+        // A node that follows the advice to join bootstraps none of its groups.
+        withMajority.keySet().removeAll(found.keySet());
+        List<Finding> remarks = new ArrayList<>(found.values());
+        if (!withMajority.isEmpty()) {
+            remarks.add(bootstrapsWithMajority(List.copyOf(withMajority.values())));
+        }
+        return remarks;
     }
 
     /** Returns the port of another member, of a voter if there is one. */
@@ -82,6 +92,17 @@ final class NodeFindings {
                 "restart it with its data, and with " + join + ", or raft-node with --join " + contact,
                 "restart it with its data, and add --join " + DisplayText.shellQuoted(contact.toString())
                         + " to its flags; your own program uses NodeConfig.joining");
+    }
+
+    private static Finding bootstrapsWithMajority(List<String> nodes) {
+        String when = "; it takes effect at the next start";
+        return new Finding(
+                false,
+                "bootstrap is majority at " + String.join(" and ", nodes)
+                        + ": founders that lose their data and cannot reach the others may start a second cluster",
+                "give each NodeConfig.Builder.bootstrap(Bootstrap.ALL), or raft-node RAFT_BOOTSTRAP=all" + when,
+                "give each RAFT_BOOTSTRAP=all, or bootstrap=all in its file, or Bootstrap.ALL in your own program"
+                        + when);
     }
 
     static Finding fullDisk(String node, String directory) {

@@ -16,9 +16,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiagnosisTest {
     private static final String ABC = member("A", "voter") + "," + member("B", "voter") + "," + member("C", "voter");
+    private static final String MAJORITY = ",\"bootstrap\":\"majority\"";
 
     private static String member(String id, String kind) {
         return "{\"id\":\"" + id + "\",\"name\":\"" + id + "\",\"url\":\"http://" + id + ":1\",\"kind\":\"" + kind
@@ -96,6 +99,57 @@ class DiagnosisTest {
             assertThat(finding.what()).startsWith("A would found");
             assertThat(finding.adviceForShell()).contains("--join http://B:1 ");
         });
+    }
+
+    @Test
+    void founders_that_bootstrap_with_a_majority_on_several_machines_are_one_remark() {
+        assertThat(findings(
+                        node("A", "leader", ABC, MAJORITY),
+                        node("B", "follower", ABC, ",\"bootstrap\":\"all\""),
+                        node("C", "follower", ABC, MAJORITY)))
+                .startsWith("remark: bootstrap is majority at A and C: ")
+                .contains("Bootstrap.ALL")
+                .hasLineCount(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost,127.0.0.2,[::1]", "10.0.0.1,10.0.0.1,10.0.0.1", "host1,HOST1,host1"})
+    void a_majority_may_bootstrap_on_one_machine(String a, String b, String c) {
+        String members = ABC.replace("A:1", a + ":1").replace("B:1", b + ":2").replace("C:1", c + ":3");
+
+        assertThat(NodeFindings.ofFounders(List.of(node("A", "leader", members, MAJORITY))))
+                .isEmpty();
+    }
+
+    @Test
+    void a_sole_founder_is_only_advised_to_join() {
+        List<StatusReport> reports =
+                List.of(inGroup("A", "orders", MAJORITY + ",\"foundsAlone\":true"), inGroup("A", "carts", MAJORITY));
+
+        assertThat(NodeFindings.ofFounders(reports)).singleElement().satisfies(finding -> assertThat(finding.what())
+                .startsWith("A would found"));
+    }
+
+    @Test
+    void founders_that_bootstrap_several_groups_with_a_majority_are_named_once() {
+        List<StatusReport> reports = List.of(
+                inGroup("B", "_catalog", MAJORITY),
+                inGroup("A", "_catalog", MAJORITY),
+                inGroup("A", "orders", MAJORITY),
+                inGroup("C", "run-time", ""));
+
+        assertThat(NodeFindings.ofFounders(reports)).singleElement().satisfies(finding -> {
+            assertThat(finding.what()).startsWith("bootstrap is majority at A and B: ");
+            assertThat(finding.adviceForShell()).contains("RAFT_BOOTSTRAP=all", "bootstrap=all in its file");
+        });
+    }
+
+    private static StatusReport inGroup(String id, String group, String more) {
+        String path = ":1/groups/" + group;
+        String status = "{\"id\":\"%1$s\",\"name\":\"%1$s/%2$s\",\"members\":[%3$s]%4$s}"
+                .formatted(id, group, ABC.replace(":1", path), more);
+        return StatusReport.of(
+                URI.create("http://" + id + path), Json.object(status).orElseThrow());
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
@@ -110,6 +111,7 @@ record NodeReporter(
                 awaitsRestart,
                 /* givesUp= */ awaitsRestart ? Optional.of(host.recovery().lost()) : Optional.empty(),
                 foundsAlone,
+                bootstrap(),
                 /* forwards= */ true,
                 /* standby= */ config.settings().isStandby()
                         && !raft.configuration().isVoter(raft.self()),
@@ -118,6 +120,13 @@ record NodeReporter(
                 raft.configuration().isJoint(),
                 Optional.of(raft.transferTarget()).filter(id -> !id.isNone()).map(node::name),
                 members.describe(raft));
+    }
+
+    /** Returns nothing where the setting has no meaning: a joining node never bootstraps, and the catalog decides for its groups. */
+    private String bootstrap() {
+        return config.join().isPresent() || isRunTimeGroup()
+                ? ""
+                : config.settings().bootstrap().name().toLowerCase(Locale.ROOT);
     }
 
     @Override
