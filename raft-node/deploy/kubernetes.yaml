@@ -56,7 +56,7 @@ metadata:
 spec:
   serviceName: raft-lite-nodes
   replicas: 3
-  # A node is ready when there is a leader, and that takes two nodes.
+  # A node is ready when there is a leader, and the first election takes all three nodes.
   podManagementPolicy: Parallel
   # With Parallel, a RollingUpdate may stop pod 2 while pod 0 is down, and it ignores the disruption budget.
   updateStrategy:
@@ -112,15 +112,15 @@ spec:
               fi
               service=${RAFT_ADVERTISE%%:*}://raft-lite:5000
               # The first three nodes bootstrap the cluster. Later ones join it, and join it again if they have left.
-              # With TLS and a share of a processor, the client needs some seconds.
-              is_left_out() {
-                  members=$(RAFT_ENDPOINTS=$service RAFT_GROUP=$1 raft-client members --timeout 8s 2>/dev/null) &&
-                      ! echo "$members" | grep -q "^$RAFT_ID "
-              }
               case $RAFT_ID in
                   *-[0-2])
-                      # On an empty volume, a founder joins too if the cluster has continued without it.
-                      if [ ! -d "${RAFT_DATA:?}" ] && { is_left_out "" || is_left_out _catalog; }; then
+                      # A cluster that serves has heard from all three, so a founder on an empty volume is not late: it joins.
+                      # With groups, the catalog stands for the cluster, because another group may have lost its quorum.
+                      # With TLS and a share of a processor, the client needs some seconds.
+                      group=
+                      [ "$RAFT_GROUPS" != true ] || group=_catalog
+                      if [ ! -d "${RAFT_DATA:?}" ] &&
+                          RAFT_ENDPOINTS=$service RAFT_GROUP=$group raft-client health --wait 8s --timeout 8s >/dev/null 2>&1; then
                           touch /data/joined
                       fi
                       [ -f /data/joined ] || exec raft-node
@@ -180,6 +180,9 @@ spec:
                 raft-lite-0=http://raft-lite-0.raft-lite-nodes:5000,
                 raft-lite-1=http://raft-lite-1.raft-lite-nodes:5000,
                 raft-lite-2=http://raft-lite-2.raft-lite-nodes:5000
+            # No cluster is bootstrapped while one of these three has data, or does not respond. The script relies on that.
+            - name: RAFT_BOOTSTRAP
+              value: all
             # The names of the second service, also for programs in other namespaces.
             - name: NAMESPACE
               valueFrom:

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the scripts of the Kubernetes manifests as {@code kubectl scale} lets them run. */
 @Tag("deploy")
@@ -33,6 +35,7 @@ class ScalingTest {
     private static final Pattern SCRIPT = Pattern.compile("- \\|\n((?: {14}.*\n)+)");
     private static final Pattern STARTUP_PROBE = Pattern.compile("startupProbe:\\s+httpGet:\\s+path: (\\S+)");
     private static final Pattern VARIABLE = Pattern.compile("- name: (RAFT_\\w+)\\s+value: ([/$]\\S+)");
+    private static final Pattern BOOTSTRAP = Pattern.compile("- name: RAFT_BOOTSTRAP\\s+value: (\\S+)");
     private static final int FOUNDERS = 3;
 
     @TempDir
@@ -52,6 +55,7 @@ class ScalingTest {
     private String start;
     private String beforeStop;
     private String startupProbe;
+    private String bootstrap;
 
     @BeforeEach
     void readScripts() throws IOException {
@@ -63,6 +67,8 @@ class ScalingTest {
         assertThat(scripts).hasSize(2);
         start = scripts.get(0);
         beforeStop = scripts.get(1);
+        bootstrap =
+                BOOTSTRAP.matcher(manifests).results().findFirst().orElseThrow().group(1);
         startupProbe = STARTUP_PROBE
                 .matcher(manifests)
                 .results()
@@ -106,6 +112,7 @@ class ScalingTest {
                 data.resolve("node").toString()));
         // Kubernetes gives a pod without the zone label an empty variable.
         environment.put("RAFT_ZONE", "");
+        environment.put("RAFT_BOOTSTRAP", bootstrap);
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
         secured.forEach((name, value) -> environment.put(
                 name,
@@ -257,6 +264,78 @@ class ScalingTest {
 
         try (RaftClient client = RaftClient.connect(url(service))) {
             awaitVoters(client.admin(), 3);
+        }
+    }
+
+    private void startFounders() throws IOException {
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            pods.put(pod, run(start, pod));
+        }
+        for (int pod = 0; pod < FOUNDERS; pod++) {
+            awaitProbe(pod, startupProbe);
+        }
+    }
+
+    private void loseVolume(int pod) throws Exception {
+        pods.get(pod).kill();
+        Files.move(
+                directory.resolve("raft-lite-" + pod),
+                Files.createTempDirectory(directory, "lost").resolve("volume"));
+    }
+
+    private String awaitDoctor(String advice) {
+        return await(advice)
+                .atMost(RunningProcess.LIMIT)
+                .until(
+                        () -> {
+                            try (RunningProcess doctor = run("raft-client -e " + url(service) + " doctor", service)) {
+                                doctor.awaitExit(RunningProcess.LIMIT);
+                                return doctor.text();
+                            }
+                        },
+                        text -> text.contains(advice));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_founder_on_an_empty_volume_is_refused_until_it_is_removed_and_then_joins(boolean groups) throws Exception {
+        hasGroups = groups;
+        startFounders();
+        if (groups) {
+            runClient("groups create orders --replicas 3");
+        }
+        runClient("health --wait 1m --all");
+
+        loseVolume(2);
+        pods.put(2, run(start, 2));
+        awaitDoctor(groups ? "has lost its data" : "members remove raft-lite-2");
+        assertThat(statusCode(2, startupProbe)).isEqualTo(503);
+
+        runClient("members remove raft-lite-2 --yes --force");
+        loseVolume(2);
+        pods.put(2, run(start, 2));
+
+        awaitProbe(2, startupProbe);
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            awaitVoters(groups ? client.group("_catalog").admin() : client.admin(), FOUNDERS);
+        }
+    }
+
+    @Test
+    void the_advice_of_doctor_brings_a_founder_on_an_empty_volume_back() throws Exception {
+        startFounders();
+        runClient("health --wait 1m --all");
+        loseVolume(2);
+        pods.put(2, run(start, 2));
+        String add = "members add raft-lite-2 --url " + url(2);
+
+        assertThat(awaitDoctor(add)).contains("members remove raft-lite-2");
+        runClient("members remove raft-lite-2 --yes");
+        runClient(add);
+
+        awaitProbe(2, startupProbe);
+        try (RaftClient client = RaftClient.connect(url(0))) {
+            awaitVoters(client.admin(), FOUNDERS);
         }
     }
 
