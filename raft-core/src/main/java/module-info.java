@@ -4,6 +4,8 @@ module io.raftlite.core {
     requires static org.jspecify;
 
     exports io.raftlite;
+    // Not only to named modules, because the HTTP transport and the node are automatic ones.
+    exports io.raftlite.bootstrap;
     exports io.raftlite.driver;
     exports io.raftlite.replica;
     exports io.raftlite.typed;

@@ -10,6 +10,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Optional;
 
 /** All that a member keeps through a restart. {@code DiskStorage} of the artifact {@code raft-storage} keeps it in a directory. */
 public interface MemberStorage extends Closeable {
@@ -34,6 +35,22 @@ public interface MemberStorage extends Closeable {
     RecoveredState recovered();
 
     Storage log();
+
+    /**
+     * Returns the configuration with which this data was created, which has no members if it was created to join. Empty if the storage
+     * does not keep it; then the program must call {@code join()} at each start of such a member.
+     */
+    default Optional<Configuration> initial() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns an index that the log from before the last recovery from a lost majority stays below, and that the recovered log jumps
+     * over. It is 0 if this data was never recovered.
+     */
+    default long recoveryIndex() {
+        return 0;
+    }
 
     /** Tells the new replica which indexes lost entries may have had, so that it gives them to no other command. */
     default void skipLostEntries(Replica replica) {}

@@ -1,5 +1,6 @@
 package io.raftlite.driver;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
@@ -11,6 +12,8 @@ import io.raftlite.RaftException;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -75,7 +78,7 @@ public final class ReplicaDriver {
     private final RaftConfig config;
     private final Configuration initial;
     private final MemberStorage storage;
-    private final FoundingFilter founding;
+    private final Bootstrap policy;
     private final Loop loop;
     private final Executor completer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -84,7 +87,6 @@ public final class ReplicaDriver {
     private volatile CompletableFuture<NodeId> leader = new CompletableFuture<>();
 
     private volatile @Nullable Status status;
-    private volatile boolean isWiped;
     private volatile boolean hasFailedSend;
 
     private ReplicaDriver(Builder builder, Scheduler scheduler) throws IOException {
@@ -98,16 +100,15 @@ public final class ReplicaDriver {
                 scheduler, clock, wallMillis, settings.build().electionTimeout().dividedBy(2));
         // Not one after the other: a callback may wait for a later future.
         this.completer = loop::soon;
-        this.initial = builder.initial();
+        this.policy = builder.bootstrap;
         this.storage = builder.openStorage(settings.build(), loop.serial());
+        this.initial = storage.initial().orElseGet(builder::initial);
         // The seed must differ at each start, or a late response to the last process could match a request of this one.
         this.config = settings.incarnation(storage.incarnation())
                 .seed(storage.incarnation() ^ originNanos)
-                .joined(builder.joins)
+                .joined(builder.joins || initial.members().isEmpty())
                 .sleeps(false)
                 .build();
-        this.isWiped = storage.isWiped();
-        this.founding = new FoundingFilter(config, initial, clock);
     }
 
     /**
@@ -129,25 +130,24 @@ public final class ReplicaDriver {
         MemberTransport transport = network.open(this);
         loop.resources.add(0, transport);
         Transport messages = message -> send(transport, message);
-        loop.follower = now -> {
-            transport.follow(now);
-            founding.announce(now, messages);
-        };
         SnapshotDownloads downloads = new SnapshotDownloads(config.name(), transport, storage, loop, loop.serial());
         loop.resources.add(0, downloads::cancel);
         Replica replica = new Replica(
                 config,
                 storage.recovered(),
                 messages,
-                loop.clock,
+                loop.clock(),
                 storage.log(),
                 downloads,
                 machine,
                 new Replica.Workers(loop, loop.serial(), completer));
         storage.skipLostEntries(replica);
-        if (isWiped) {
-            replica.markWiped();
-        }
+        DriverBootstrap bootstrap = new DriverBootstrap(config, initial, policy, storage, messages, loop, replica);
+        loop.bootstrap = bootstrap;
+        loop.follower = now -> {
+            transport.follow(now);
+            bootstrap.follow(now);
+        };
         loop.publish(replica.status());
         loop.start(replica);
     }
@@ -169,23 +169,7 @@ public final class ReplicaDriver {
 
     /** Takes a message of a peer. It is dropped if too many wait, or if it is not for this member and its cluster. */
     public void receive(Message message) {
-        if (!message.envelope().cluster().equals(config.cluster())
-                || !message.envelope().to().equals(config.self())) {
-            // The replica says why it drops the message.
-            loop.receive(message);
-            return;
-        }
-        long recorded = message.envelope()
-                .handshake()
-                .map(sender -> sender.peerIncarnation())
-                .orElse(0L);
-        if (recorded != 0 && recorded != config.incarnation()) {
-            calledWiped(message.envelope().from());
-        }
-        Status now = status;
-        if (founding.passes(message, now == null || now.lastIndex() == 0)) {
-            loop.receive(message);
-        }
+        loop.receive(message);
     }
 
     /** Reports that a connection with {@code peer} was closed or refused. Optional: it makes failover faster than the election timeout. */
@@ -200,29 +184,22 @@ public final class ReplicaDriver {
 
     /** Reports that a peer knows this member with another disk. Only a transport that refuses messages by their handshake calls this. */
     public void calledWiped(NodeId peer) {
-        if (!isWiped) {
-            loop.request(replica -> stopFounding(replica, peer), refusal -> {});
-        }
+        loop.request(replica -> loop.bootstrap().onCall(peer, Evidence.ofLog(true, false, true)), refusal -> {});
     }
 
-    private void stopFounding(Replica replica, NodeId peer) {
-        String reason = "member " + peer + " knows this member with another disk";
-        String advice = "; remove it at the leader, start it with join() and an empty storage, and add it again";
-        if (Founders.hasFoundedAlone(replica.status(), initial, config.incarnation())) {
-            storage.condemn(reason + ", so it has founded a second cluster" + advice);
-            throw new IllegalStateException(reason + ", so it has founded a second cluster" + advice);
-        }
-        if (isWiped || !Founders.isUnfounded(replica.status())) {
-            return;
-        }
-        isWiped = true;
-        replica.markWiped();
-        logger.warn("{} [MEMBER] founds no cluster, because {}{}", config.name(), reason, advice);
-        try {
-            storage.markWiped(reason + ", so it founds no cluster");
-        } catch (IOException failure) {
-            logger.warn("{} [DISK] may found a cluster again after a restart", config.name(), failure);
-        }
+    /** For this library only: returns where a transport reports what its requests have shown of the other members. */
+    public EvidenceListener evidence() {
+        return new EvidenceListener() {
+            @Override
+            public void onResponse(NodeId founder, Evidence evidence) {
+                loop.call(replica -> loop.bootstrap().onResponse(founder, evidence));
+            }
+
+            @Override
+            public void onCall(NodeId caller, Evidence evidence) {
+                loop.call(replica -> loop.bootstrap().onCall(caller, evidence));
+            }
+        };
     }
 
     /**
@@ -325,18 +302,25 @@ public final class ReplicaDriver {
 
     private final class Loop extends ScheduledLoop {
 
-        private final Clock clock;
-
         /** In the order in which they are closed. */
         private final List<Closeable> resources = new ArrayList<>();
 
         private Consumer<Status> follower = published -> {};
+        private @Nullable DriverBootstrap bootstrap;
         private NodeId knownLeader = NodeId.NONE;
         private @Nullable Throwable failure;
 
         Loop(Scheduler scheduler, Clock clock, LongSupplier wallMillis, Duration maxDelay) {
             super(scheduler, clock, wallMillis, maxDelay);
-            this.clock = clock;
+        }
+
+        DriverBootstrap bootstrap() {
+            return Objects.requireNonNull(bootstrap, "the member has not started yet");
+        }
+
+        @Override
+        protected boolean passes(Message message) {
+            return bootstrap().passes(message);
         }
 
         @Override
@@ -390,6 +374,7 @@ public final class ReplicaDriver {
         private final StateMachine machine;
         private String cluster = "raft";
         private boolean joins;
+        private Bootstrap bootstrap = Bootstrap.MAJORITY;
         private UnaryOperator<RaftConfig.Builder> config = UnaryOperator.identity();
         private MemberStorage.@Nullable Opener storage;
         private @Nullable LongSupplier random;
@@ -465,9 +450,15 @@ public final class ReplicaDriver {
             return this;
         }
 
-        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. Call it at each of its starts. */
+        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. {@code DiskStorage} remembers that. */
         public Builder join() {
             joins = true;
+            return this;
+        }
+
+        /** Sets whose responses the founders need before they bootstrap the log; {@link Bootstrap#MAJORITY} by default. Give all the same. */
+        public Builder bootstrap(Bootstrap policy) {
+            bootstrap = Objects.requireNonNull(policy, "policy");
             return this;
         }
 

@@ -74,6 +74,11 @@ public abstract class ReplicaLoop implements Executor {
     /** Receives how many nanoseconds after its deadline a step began. */
     protected void late(long nanos) {}
 
+    /** Returns whether a queued message reaches the replica. It is called in a step, after the tasks. */
+    protected boolean passes(Message message) {
+        return true;
+    }
+
     /** Receives the status after every step. */
     protected abstract void publish(Status status);
 
@@ -234,7 +239,10 @@ public abstract class ReplicaLoop implements Executor {
             newTasks.get(i).run();
         }
         for (int i = 0; i < newMessages.size(); i++) {
-            driven.receive(newMessages.get(i));
+            Message message = newMessages.get(i);
+            if (passes(message)) {
+                driven.receive(message);
+            }
         }
         while (nextRequest < taken.size()) {
             taken.get(nextRequest++).call.accept(driven);

@@ -32,6 +32,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
         this.wallMillis = wallMillis;
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     /** Returns a new executor that keeps the order of its tasks, and halts the member if one throws. */
     Executor serial() {
         return new SerialTasks(this::soon, this::halt);

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class ImportRulesTest {
     private static final String CORE = "io.raftlite";
     private static final String REPLICA = "io.raftlite.replica";
+    private static final String BOOTSTRAP = "io.raftlite.bootstrap";
     private static final String DRIVER = "io.raftlite.driver";
     private static final String WIRE = "io.raftlite.wire";
     private static final String TYPED = "io.raftlite.typed";
@@ -89,6 +90,13 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.security.MessageDigest", CORE, REPLICA)));
 
     @ArchTest
+    static final ArchRule the_bootstrap_rule_needs_no_more_than_a_replica = classes()
+            .that()
+            .resideInAPackage(BOOTSTRAP)
+            .should()
+            .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, CORE, REPLICA, BOOTSTRAP)));
+
+    @ArchTest
     static final ArchRule the_driver_and_the_codec_of_messages_need_no_more_than_a_replica = classes()
             .that()
             .resideInAnyPackage(DRIVER, WIRE)
@@ -99,6 +107,7 @@ final class ImportRulesTest {
                     "java.util.stream.IntStream",
                     CORE,
                     REPLICA,
+                    BOOTSTRAP,
                     TYPED,
                     DRIVER,
                     WIRE)));
@@ -171,6 +180,8 @@ final class ImportRulesTest {
             .should()
             .onlyDependOnClassesThat(areAmong(with(
                     PROTOCOL,
+                    BOOTSTRAP + ".Evidence",
+                    BOOTSTRAP + ".Evidence$Kind",
                     "java.io",
                     "java.lang.ref",
                     "java.net.URI",
@@ -189,7 +200,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule the_deterministic_packages_have_no_clock_no_thread_and_no_randomness = noClasses()
             .that()
-            .resideInAnyPackage(CORE, REPLICA, DRIVER, WIRE, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
+            .resideInAnyPackage(CORE, REPLICA, BOOTSTRAP, DRIVER, WIRE, SIM, SCENARIO, EXPLORE, CODEC, PLACEMENT)
             .and()
             // This class exposes state machines that read the clock; no simulated run depends on it.
             .doNotHaveFullyQualifiedName(SIM + ".WallClockWaiter")

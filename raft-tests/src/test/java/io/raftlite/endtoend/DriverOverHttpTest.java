@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ConfigurationChange;
+import io.raftlite.EntryId;
+import io.raftlite.Envelope;
+import io.raftlite.Handshake;
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.http.HttpMemberTransport;
 import io.raftlite.node.storage.DiskStorage;
+import io.raftlite.node.storage.OfflineData;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Replica;
 import io.raftlite.typed.TypedMachine;
@@ -183,6 +188,42 @@ class DriverOverHttpTest {
 
         assertThatThrownBy(() -> members.remove("C").stopped().get(1, MINUTES))
                 .hasCauseInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void a_member_that_has_joined_is_no_founder_after_a_start_without_join() throws Exception {
+        start("C", "C", ReplicaDriver.Builder::join);
+        stop("C");
+
+        start("C", "C");
+
+        assertThat(members.get("C").config().joined()).isTrue();
+    }
+
+    @Test
+    void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        write("kept");
+        await().atMost(RunningProcess.LIMIT).until(() -> machines.get("A").text.equals("kept"));
+        for (String id : IDS) {
+            stop(id);
+        }
+        try (OfflineData data = OfflineData.open(directory.resolve("A"))) {
+            data.carryOut(data.plan(List.of(NodeId.of("A")), "2026-01-01T00:00:00Z"));
+        }
+        // The old leader's append comes before the survivor's first election, which lifts its term.
+        start("A", "A");
+        ReplicaDriver survivor = members.get("A");
+        Envelope old = new Envelope(survivor.config().cluster(), NodeId.of("B"), NodeId.of("A"), 7, 1, 1)
+                .with(new Handshake(7, survivor.config().incarnation(), 9, 1));
+        survivor.receive(new Message.AppendRequest(old, 5_000, EntryId.ZERO, List.of(), 0, 0));
+        write("recovered");
+        assertThat(survivor.status().term()).isLessThan(5_000);
+
+        start("B", "new disk", ReplicaDriver.Builder::join);
+        change(new ConfigurationChange.Add(NodeId.of("B"), addresses.get("B").toString(), true));
+
+        await().atMost(RunningProcess.LIMIT).until(() -> machines.get("B").text.equals("recovered"));
     }
 
     private void change(ConfigurationChange.Step step) {

@@ -341,7 +341,7 @@ class HalfFailuresTest {
         /** The client's first endpoint is the node with the empty disk, which waits for a leader in vain. */
         void removeWiped() throws Exception {
             cluster.process(victim).kill();
-            cluster.start(victim).awaitLine("the warning", line -> line.contains("founds no cluster"));
+            cluster.start(victim).awaitLine("the warning", line -> line.contains("bootstraps no cluster"));
             List<URI> endpoints =
                     List.of(URI.create(cluster.url(victim)), URI.create(cluster.url(cluster.otherThan(victim))));
             try (RaftClient other = RaftClient.connect(endpoints)) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
@@ -13,7 +14,9 @@ import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.Recovery;
+import io.raftlite.http.Wire;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeInternals;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.catalog.Catalog;
@@ -30,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The recovery from a lost majority, through the client, with nodes in this process. */
 class RecoverTest {
@@ -131,6 +138,9 @@ class RecoverTest {
     }
 
     private RaftNode member(String node, String group) {
+        if (group.equals(Catalog.NAME)) {
+            return new NodeInternals(hosts.get(node)).groups().get(group).node();
+        }
         await().atMost(WAIT)
                 .until(() -> !hasGroups || hosts.get(node).find(group).isPresent());
         return hasGroups ? hosts.get(node).find(group).orElseThrow() : plain.get(node);
@@ -138,6 +148,17 @@ class RecoverTest {
 
     private void catchUp(String node, String group) throws Exception {
         member(node, group).read(() -> true).get(1, MINUTES);
+    }
+
+    private List<String> conditions(String node, String group) {
+        return member(node, group).served().report().conditions().stream()
+                .map(condition -> condition.code() + ": " + condition.detail())
+                .toList();
+    }
+
+    private void awaitCondition(String node, String group, String condition) {
+        await().atMost(WAIT)
+                .untilAsserted(() -> assertThat(conditions(node, group)).contains(condition));
     }
 
     private void create(String group, String on) throws Exception {
@@ -248,7 +269,7 @@ class RecoverTest {
 
     @Test
     @Tag("long")
-    void the_second_log_of_a_wiped_founder_holds_no_plan_back() throws Exception {
+    void the_second_log_of_a_wiped_founder_holds_a_plan_back_until_it_is_stopped() throws Exception {
         found("A");
         NodeConfig founder = plain.get("A").config();
         write("", "kept");
@@ -260,12 +281,14 @@ class RecoverTest {
         recover("A");
         plain.put("A", RaftNode.start(founder));
         catchUp("A", "");
-        assertThat(admin().examine().findings())
-                .noneMatch(finding -> finding.what().contains("is back"));
-
         stop("B");
         plain.put("B", RaftNode.start(joining("B", "A")));
+        assertThat(conditions("B", "")).contains("recovery-held: A responds with data");
+        assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.what().contains("is back"));
 
+        stop("A,B");
+        plain.put("B", RaftNode.start(joining("B", "A")));
         catchUp("B", "");
     }
 
@@ -476,6 +499,169 @@ class RecoverTest {
         awaitVoters("C", "", "B,C");
         assertThatThrownBy(() -> start("A")).hasMessageContaining("have recovered the cluster");
         assertValue("", "kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, STREAM", "false, JSON", "true, STREAM"})
+    void lost_founders_that_start_before_their_survivor_wait_for_it_and_join_after_a_restart(boolean groups, Wire wire)
+            throws Exception {
+        hasGroups = groups;
+        String root = groups ? "_catalog" : "";
+        flags = builder -> builder.bootstrap(Bootstrap.ALL).wire(wire);
+        found("A,B,C");
+        catchUp("B", root);
+        stop("A,C");
+        wipe("A");
+        wipe("C");
+        recover("A", "C");
+        stop("B");
+
+        start("A,C");
+        awaitCondition("A", root, "founder-missing: all founders must respond, and B has not");
+        awaitCondition("C", root, "founder-missing: all founders must respond, and B has not");
+        assertThat(admin().examine().findings())
+                .anyMatch(
+                        finding -> finding.isProblem() && finding.what().contains("at A and C, because all founders"));
+
+        start("B");
+        awaitCondition("A", root, "recovered-elsewhere: B has recovered the cluster");
+        awaitCondition("C", root, "recovered-elsewhere: B has recovered the cluster");
+        assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.what().contains("waits for the restart of A, C, because B has recovered"));
+
+        restart("A,C");
+        awaitVoters("B", root, "A,B,C");
+    }
+
+    @Test
+    void an_empty_founder_remembers_a_recovered_cluster_that_has_responded_late() throws Exception {
+        found("A,B,C");
+        catchUp("B", "");
+        stop("A,C");
+        wipe("A");
+        recover("A", "C");
+        stop("B");
+        start("A,B");
+        awaitCondition("A", "", "recovered-elsewhere: B has recovered the cluster");
+
+        stop("A,B");
+        start("A");
+
+        assertThat(conditions("A", "")).anyMatch(condition -> condition.startsWith("bootstrap-blocked"));
+    }
+
+    @Test
+    void a_lost_node_that_was_recovered_itself_holds_a_plan_back() throws Exception {
+        found("A,B,C");
+        write("", "old");
+        catchUp("A", "");
+        catchUp("B", "");
+        stop("A,C");
+        recover("A", "C");
+        stop("B");
+        start("A");
+        recover("B", "C");
+        restart("A");
+        catchUp("A", "");
+
+        start("B");
+
+        assertThat(conditions("B", "")).contains("recovery-held: A responds with data");
+        assertThat(plain.get("B").status().configuration().recoveries()).isZero();
+    }
+
+    @Test
+    void a_sole_founder_that_starts_from_a_backup_halts_for_the_leader_of_its_members() throws Exception {
+        found("A");
+        Map<String, URI> alone = new TreeMap<>(addresses);
+        hosts.reserve("B", "C");
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        plain.put("C", RaftNode.start(joining("C", "A")));
+        awaitVoters("B", "", "A,B,C");
+        awaitVoters("C", "", "A,B,C");
+        stop("A");
+        wipe("A");
+
+        plain.put(
+                "A",
+                RaftNode.start(NodeConfig.builder("raft", "A", alone)
+                        .data(directory.resolve("A"))
+                        .restore(BACKUP)
+                        .build()));
+
+        assertThatThrownBy(() -> plain.get("A").stopped().get(1, MINUTES))
+                .hasMessageContaining("knows this node with another disk");
+    }
+
+    @Test
+    void an_old_member_without_a_leader_does_not_halt_a_sole_founder_that_has_received_a_restore() throws Exception {
+        found("A,B,C");
+        await().atMost(WAIT).until(() -> plain.get("B").status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
+        stop("A,B,C");
+        plain.put(
+                "A",
+                RaftNode.start(NodeConfig.builder("raft", "A", Map.of("A", addresses.get("A")))
+                        .data(directory.resolve("new"))
+                        .build()));
+        catchUp("A", "");
+        plain.get("A").restore(BACKUP);
+
+        start("B");
+        await().atMost(WAIT).until(() -> plain.get("B").served().report().peers().stream()
+                .anyMatch(peer -> !peer.refusalCode().isEmpty()));
+
+        catchUp("A", "");
+    }
+
+    @Test
+    void a_survivor_waits_for_an_empty_lost_node_that_has_not_opened_its_fixed_group() throws Exception {
+        hosts.reserve("A", "B");
+        Function<String, NodeConfig> config = id -> NodeConfig.builder("raft", id, addresses)
+                .data(directory.resolve(id))
+                .build();
+        hasGroups = true;
+        for (String id : List.of("A", "B")) {
+            hosts.put(id, RaftGroups.start(config.apply(id)));
+            hosts.get(id).store("orders");
+        }
+        write("orders", "kept");
+        catchUp("B", "orders");
+        stop("A");
+        wipe("A");
+        hosts.put("A", RaftGroups.start(config.apply("A")));
+        hosts.get("A").store("orders");
+        recover("A");
+        stop("A,B");
+        hosts.put("A", RaftGroups.start(config.apply("A")));
+        hosts.put("B", RaftGroups.start(config.apply("B")));
+
+        FutureTask<RaftNode> survivor = new FutureTask<>(() -> hosts.get("B").store("orders"));
+        Thread starter = new Thread(survivor);
+        starter.start();
+        await().atMost(WAIT)
+                .until(() -> survivor.isDone()
+                        || Stream.of(starter.getStackTrace())
+                                .anyMatch(frame -> frame.getMethodName().equals("pause")));
+        hosts.get("A").store("orders");
+
+        assertThat(survivor.get(1, MINUTES).status().configuration().recoveries())
+                .isOne();
+    }
+
+    @Test
+    void a_fixed_group_that_is_added_later_needs_only_a_majority() throws Exception {
+        hasGroups = true;
+        flags = builder -> builder.bootstrap(Bootstrap.ALL);
+        found("A,B,C");
+        catchUp("A", "_catalog");
+        catchUp("B", "_catalog");
+        stop("C");
+
+        hosts.get("A").store("later");
+        hosts.get("B").store("later");
+
+        catchUp("A", "later");
     }
 
     @Test

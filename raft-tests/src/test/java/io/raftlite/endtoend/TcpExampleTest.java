@@ -119,7 +119,7 @@ class TcpExampleTest {
         }
         List.of("A", "B").forEach(this::start);
         for (String id : List.of("A", "B")) {
-            members.get(id).awaitLine("the refusal", line -> line.contains("founds no cluster"));
+            members.get(id).awaitLine("the refusal", line -> line.contains("bootstraps no cluster"));
             assertThat(members.get(id).text()).doesNotContain("became leader");
         }
     }

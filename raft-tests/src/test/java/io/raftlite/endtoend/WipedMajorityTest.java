@@ -24,7 +24,7 @@ class WipedMajorityTest {
             for (RunningProcess node : empty) {
                 node.awaitLine(
                         "its reason",
-                        line -> line.contains("founds no cluster") && line.contains("recover the cluster"));
+                        line -> line.contains("bootstraps no cluster") && line.contains("recover the cluster"));
             }
             // A node may learn that before it listens.
             cluster.await("A to listen", () -> cluster.status("A").isPresent());

@@ -3,7 +3,12 @@ package io.raftlite.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.ConfigurationChange;
+import io.raftlite.EntryId;
+import io.raftlite.Envelope;
+import io.raftlite.Handshake;
+import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
@@ -22,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -158,6 +164,47 @@ class DriverFaultsTest {
 
         assertThat(cluster.await(cluster.members.get(leader.value()).submit(CODECS, 7L)))
                 .isZero();
+    }
+
+    @Test
+    void founders_that_wait_for_all_begin_only_with_the_third_even_if_two_never_campaign() {
+        forSeeds(10, seed -> {
+            DrivenCluster cluster = new DrivenCluster(seed);
+            UnaryOperator<ReplicaDriver.Builder> quiet =
+                    builder -> builder.bootstrap(Bootstrap.ALL).config(config -> config.priority(0));
+            cluster.start("A", builder -> builder.bootstrap(Bootstrap.ALL));
+            cluster.start("B", quiet);
+            assertThat(cluster.runUntil(
+                            Duration.ofSeconds(30), () -> cluster.leader().isPresent()))
+                    .isFalse();
+
+            cluster.start("C", quiet);
+
+            assertThat(cluster.runUntil(
+                            Duration.ofSeconds(5), () -> cluster.leader().isPresent()))
+                    .isTrue();
+        });
+    }
+
+    @Test
+    void wiped_founders_that_wait_for_all_ignore_what_the_third_sent_before_they_existed() {
+        DrivenCluster cluster = founded(FIRST);
+        ReplicaDriver third = cluster.members.get("C");
+        cluster.isolated.add("C");
+        for (String id : List.of("A", "B")) {
+            cluster.wipe(id);
+            cluster.start(id, builder -> builder.bootstrap(Bootstrap.ALL));
+            long incarnation = third.config().incarnation();
+            Envelope late = new Envelope(
+                            third.config().cluster(), NodeId.of("C"), NodeId.of(id), incarnation, incarnation, 1)
+                    .with(new Handshake(incarnation, 0, 0, 0));
+            cluster.members.get(id).receive(new Message.PreVoteRequest(late, 1, EntryId.ZERO));
+        }
+
+        cluster.run(Duration.ofSeconds(30));
+
+        assertThat(cluster.members.get("A").status().lastIndex()).isZero();
+        assertThat(cluster.members.get("B").status().lastIndex()).isZero();
     }
 
     private static void change(DrivenCluster cluster, ConfigurationChange.Step step) {

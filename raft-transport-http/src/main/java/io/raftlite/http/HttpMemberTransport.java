@@ -107,7 +107,7 @@ public final class HttpMemberTransport implements MemberTransport {
                 .thenAccept(reason -> member.report(replica -> {
                     throw new IllegalStateException(reason);
                 }));
-        transport.onCalledWiped((peer, address) -> member.calledWiped(peer));
+        transport.reportTo(member.evidence());
         SnapshotSource source =
                 (index, term) -> Optional.of(new StreamedSnapshot(member.openSnapshot(new EntryId(index, term))));
         HttpHandler snapshots = transport.snapshotHandler(source, Long.MAX_VALUE);

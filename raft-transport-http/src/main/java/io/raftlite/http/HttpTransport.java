@@ -6,10 +6,11 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.bootstrap.BootstrapGuard;
+import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.http.admission.AdmissionCheck;
 import io.raftlite.http.admission.LocalHandshake;
 import io.raftlite.http.link.Destination;
-import io.raftlite.http.peer.BootstrapGuard;
 import io.raftlite.http.peer.GroupInbox;
 import io.raftlite.http.peer.InboundChannels;
 import io.raftlite.http.peer.LeaderMonitor;
@@ -17,6 +18,7 @@ import io.raftlite.http.peer.Peer;
 import io.raftlite.http.peer.PeerHealth;
 import io.raftlite.http.peer.PeerSender;
 import io.raftlite.http.peer.PendingJsonRequests;
+import io.raftlite.http.peer.TransportBootstrap;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -54,7 +56,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
     private final Identity identity;
     private final LocalHandshake self;
     private final LeaderMonitor leader;
-    private final BootstrapGuard guard;
+    private final TransportBootstrap bootstrap;
     private final Object membership = new Object();
     private final PeerBudgets budgets;
     private final Links links;
@@ -127,7 +129,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 links.probes(),
                 id -> isClosed ? Optional.empty() : address(id),
                 id -> inbox.unreachable(id));
-        this.guard = new BootstrapGuard(identity.name(), this::receive, this::members);
+        this.bootstrap = new TransportBootstrap(
+                identity.name(), links.timeouts().election(), links.network()::nanoTime, this::members, this::receive);
         GroupInbox toInbox = new CurrentInbox();
         this.channels = new InboundChannels(self, admission(false), this::members, toInbox);
         this.exchanges = new PendingJsonRequests(self, links.timeouts());
@@ -135,7 +138,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 self,
                 channels.admission(),
                 toInbox,
-                guard,
+                bootstrap,
+                bootstrap,
                 new PeerSender.Settings(
                         links.outbound(), links.httpNetwork().http(), wire == Wire.JSON, group.isEmpty()),
                 copied::complete,
@@ -220,9 +224,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * Peers with another log are then refused, and an empty node founds no cluster while a peer has committed data.
      */
     public void log(Status status) {
-        self.log(status.logId(), status.firstIndex());
-        boolean isEmpty = status.configurationIndex() == 0 && status.lastIndex() < status.firstIndex();
-        guard.log(isEmpty, status.lastIndex());
+        self.log(status);
+        bootstrap.follow(status);
     }
 
     /**
@@ -302,7 +305,7 @@ public final class HttpTransport implements Transport, AutoCloseable {
      * cluster has a log, which this node has lost. The listener may be called often, on any thread, and must not block.
      */
     public void onCalledWiped(BiConsumer<NodeId, URI> listener) {
-        self.onCalledWiped(listener);
+        bootstrap.onCalledWiped(listener);
     }
 
     /**
@@ -312,6 +315,24 @@ public final class HttpTransport implements Transport, AutoCloseable {
      */
     public void clusterName(String name) {
         self.clusterName(name);
+    }
+
+    /**
+     * For this library only: hands what this transport learns of the logs of other nodes to the member, which then guards its first
+     * election itself. Call it before the first {@link #send}.
+     */
+    public void reportTo(EvidenceListener member) {
+        bootstrap.reportTo(member);
+    }
+
+    /** For this library only: returns how long the evidence of this transport may take, and how long it counts. */
+    public BootstrapGuard.Timeouts evidenceTimeouts() {
+        return TransportBootstrap.timeouts(links.timeouts().election());
+    }
+
+    /** For this library only: asks the other members what they have. */
+    public void askForEvidence() {
+        bootstrap.ask();
     }
 
     private Peer newPeer(NodeId id, Destination destination) {
@@ -397,7 +418,8 @@ public final class HttpTransport implements Transport, AutoCloseable {
                 links.security().policy(),
                 this::members,
                 id -> !group.isEmpty() && links.isNode(id),
-                isForMembers);
+                isForMembers,
+                bootstrap);
     }
 
     @Override
@@ -465,6 +487,12 @@ public final class HttpTransport implements Transport, AutoCloseable {
             // try JSON.
             links.inbound().remove(group, channels);
         }
+        cutOff();
+    }
+
+    /** For this library only: like {@link #close}, but the refusals of a group still tell empty nodes that it has a log. */
+    public void cutOff() {
+        isClosed = true;
         synchronized (membership) {
             peers.values().forEach(peer -> peer.sender().close());
             links.names().set(this, List.of());

@@ -135,7 +135,7 @@ class WithoutLinksTest {
     void a_node_without_links_is_identified_without_a_message() {
         refuseLinks(404);
 
-        a.transport().members().get(b.id()).probe();
+        a.transport().members().get(b.id()).sender().probe();
 
         Await.until("its name is known", () -> a.peer().name().equals("B"));
         assertThat(b.received).isEmpty();

@@ -46,6 +46,8 @@ final class ConditionFindings {
         return switch (condition.kind().get()) {
             // These are states of the member, or of its disk, with advice of their own.
             case HALTED, STOPPING, NO_LEADER, CATCHING_UP, DISK_FULL -> Optional.empty();
+            // BootstrapFindings and RecoveryFindings merge these for all nodes.
+            case FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> Optional.empty();
             case PROTOCOL_STALLED ->
                 problem(stalls, "see to it that its output is read; else take a thread dump, and restart it");
             case NO_THREADS -> problem(stalls, "raise its limit on threads (ulimit -u, TasksMax), or restart it");

@@ -204,12 +204,18 @@ public final class Diagnosis {
                                 + state.moved().stream()
                                         .map(node -> node.id() + "=" + node.ownUrl())
                                         .collect(Collectors.joining(",")));
-            case ELECTING ->
-                problem(
-                        "there is no leader, although enough voters respond: " + responding(),
-                        "check again in a moment, because an election may be in progress; if there is still no leader,"
-                                + " check that the nodes can reach each other");
+            case ELECTING -> adviseElecting();
             case SERVING -> adviseServing(down);
+        }
+    }
+
+    private void adviseElecting() {
+        findings.addAll(BootstrapFindings.of(reports, /* isProblem= */ true));
+        if (findings.isEmpty()) {
+            problem(
+                    "there is no leader, although enough voters respond: " + responding(),
+                    "check again in a moment, because an election may be in progress; if there is still no leader,"
+                            + " check that the nodes can reach each other");
         }
     }
 
@@ -477,6 +483,9 @@ public final class Diagnosis {
             }
             findings.addAll(ConditionFindings.ofFailures(report));
             findings.addAll(NodeFindings.ofProxies(report));
+        }
+        if (quorum != QuorumState.ELECTING) {
+            findings.addAll(BootstrapFindings.of(reports, /* isProblem= */ false));
         }
         if (isServing()) {
             members.forEach(this::examineMember);

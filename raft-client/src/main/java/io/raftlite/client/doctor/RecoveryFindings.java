@@ -2,6 +2,7 @@ package io.raftlite.client.doctor;
 
 import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.Advice;
+import io.raftlite.protocol.ConditionCode;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,14 +19,21 @@ final class RecoveryFindings {
     static Finding of(List<StatusReport> waiting, List<StatusReport> reports) {
         Set<String> lost = new TreeSet<>();
         waiting.forEach(node -> node.response().givesUp().ifPresent(lost::addAll));
+        // The id of a lost node may be that of a new member of the recovered cluster by now.
+        List<String> continuing = reports.stream()
+                .filter(node -> !lost.contains(node.id()) && node.recoveries() > 0)
+                .map(StatusReport::clusterId)
+                .filter(cluster ->
+                        waiting.stream().noneMatch(node -> node.clusterId().equals(cluster)))
+                .toList();
         List<StatusReport> returned = reports.stream()
                 .filter(node -> lost.contains(node.id()))
-                .filter(node -> waiting.stream().anyMatch(other -> hasSameLog(node, other)))
+                .filter(node -> node.response().logId() != 0 && !continuing.contains(node.clusterId()))
                 .toList();
         if (returned.isEmpty()) {
             return new Finding(
                     true,
-                    "the recovery waits for the restart of " + names(waiting),
+                    "the recovery waits for the restart of " + names(waiting) + reason(waiting),
                     "restart each with its usual flags, and keep its data directory");
         }
         returned.forEach(node -> lost.remove(node.id()));
@@ -39,12 +47,15 @@ final class RecoveryFindings {
                         "; to give it up, stop " + names(returned) + " for good"));
     }
 
-    /** A founder on a new disk has the id of its old cluster, and no log or another one. */
-    private static boolean hasSameLog(StatusReport node, StatusReport survivor) {
-        long logId = node.response().logId();
-        return node.clusterId().equals(survivor.clusterId())
-                && logId != 0
-                && (logId == survivor.response().logId() || survivor.response().logId() == 0);
+    /** Returns why a node has not followed the recovery at its last start; empty if it has not started since. */
+    private static String reason(List<StatusReport> waiting) {
+        return waiting.stream()
+                .flatMap(node -> node.response().conditions().stream())
+                .filter(condition ->
+                        condition.is(ConditionCode.RECOVERY_HELD) || condition.is(ConditionCode.RECOVERED_ELSEWHERE))
+                .findFirst()
+                .map(condition -> ", because " + condition.detail())
+                .orElse("");
     }
 
     private static String names(List<StatusReport> nodes) {

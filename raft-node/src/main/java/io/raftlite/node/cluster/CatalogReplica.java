@@ -9,7 +9,7 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.CatalogGroup;
 import io.raftlite.node.config.GroupConfigs;
-import io.raftlite.node.engine.FoundingGuard;
+import io.raftlite.node.engine.EngineBootstrap;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Permission;
@@ -65,7 +65,7 @@ public final class CatalogReplica implements CatalogGroup {
                         Optional.empty()));
         this.clusterName = catalog.report().clusterName().replaceFirst("/" + Catalog.NAME + "$", "");
         catalog.lifecycle().onStop(() -> {
-            if (catalog.lifecycle().cause().orElse(null) instanceof FoundingGuard.SecondLogException cause) {
+            if (catalog.lifecycle().cause().orElse(null) instanceof EngineBootstrap.SecondLogException cause) {
                 // The other groups are those of the second cluster.
                 groups.all().values().forEach(group -> group.haltWith(cause));
             }

@@ -438,7 +438,7 @@ public final class ManagedGroups implements LocalGroups {
                     && !name.equals(Catalog.NAME)) {
                 boolean isEmpty = status.lastIndex() < status.firstIndex();
                 founders.add(
-                        new Founder(name, isEmpty, group.engine().founding().isPermitted()));
+                        new Founder(name, isEmpty, group.engine().bootstrap().isPermitted()));
             }
         });
         return founders;
@@ -446,7 +446,7 @@ public final class ManagedGroups implements LocalGroups {
 
     @Override
     public void permitFounding(String group, boolean isPermitted) {
-        groups.find(group).ifPresent(found -> found.engine().founding().permit(isPermitted));
+        groups.find(group).ifPresent(found -> found.engine().bootstrap().permit(isPermitted));
     }
 
     @Override

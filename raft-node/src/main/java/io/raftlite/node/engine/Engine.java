@@ -78,7 +78,7 @@ public final class Engine implements ReplicaInternals {
     private final Meters meters;
     private final MessageCounts messageCounts = new MessageCounts();
     private final LeaderPin pin = new LeaderPin();
-    private final FoundingGuard founding;
+    private final EngineBootstrap bootstrap;
     /** Runs the state machine. */
     private final SerialExecutor applier;
     /** Completes the futures that the applier does not. */
@@ -147,7 +147,6 @@ public final class Engine implements ReplicaInternals {
         this.transport = host.transport(config.group().name(), identity);
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
-        config.restoredCluster().ifPresent(transport::startedFromBackup);
         this.puller = new Lazy<>(
                 () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
         this.applier = database.map(NodeDatabase::applier).orElseGet(() -> new SerialExecutor(host.workers()));
@@ -215,13 +214,13 @@ public final class Engine implements ReplicaInternals {
                 && directory.filter(DataDirectory::needsAllVotes).isEmpty()) {
             replica.markOnlyFounder();
         }
-        this.founding = new FoundingGuard(config, birth, incarnation, directory, loop, !host.hasCatalog());
-        founding.start(replica);
-        transport.onCalledWiped(founding::calledWiped);
-        // The name of a run-time group comes back after a delete, and the catalog knows whether it was founded.
-        if (!config.group().isRunTime()) {
-            transport.clusterName(birth.clusterName());
-        }
+        this.bootstrap = new EngineBootstrap(
+                host,
+                config,
+                birth,
+                directory,
+                new EngineBootstrap.Parts(core, replica, loop, transport, clock, lines));
+        loop.filter(bootstrap::passes);
         if (!host.isPlain()) {
             InliningLimits.count(background);
         }
@@ -313,6 +312,7 @@ public final class Engine implements ReplicaInternals {
     /** Publishes the status after a loop iteration, and passes membership changes to the transport. */
     private void publish(StatusMonitor to, Status status) {
         transport.follow(status, member -> URI.create(member.address()));
+        bootstrap.follow(status);
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
             cacheBytes = share;
@@ -500,8 +500,8 @@ public final class Engine implements ReplicaInternals {
         return budgets;
     }
 
-    public FoundingGuard founding() {
-        return founding;
+    public EngineBootstrap bootstrap() {
+        return bootstrap;
     }
 
     public LeaderPin pin() {

@@ -1,5 +1,6 @@
 package io.raftlite.node.engine;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.node.memory.StateMemory;
@@ -17,6 +18,12 @@ public interface EngineHost {
 
     /** Returns whether the catalog runs here, which then permits the founding of every other log. */
     boolean hasCatalog();
+
+    /** Returns whose responses the founders of a group need now. */
+    Bootstrap bootstrap(EngineSettings group);
+
+    /** Called once when a group has a committed log. */
+    void hasLog(EngineSettings group);
 
     /** Returns the threads that run the state machines, and encode the logs. */
     SharedThreads workers();

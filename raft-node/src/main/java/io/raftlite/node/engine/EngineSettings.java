@@ -12,6 +12,7 @@ import java.util.SortedMap;
  * The settings of one group that its {@link Engine} needs. {@code NodeConfig.Builder} describes most of them.
  *
  * @param quiesces whether the group may quiesce, which needs links that report when a peer's process ends
+ * @param firstIndex the index with which a new log begins
  * @param restoredCluster if the node was told to start from a backup, the id that its cluster would have without one
  */
 public record EngineSettings(
@@ -27,4 +28,5 @@ public record EngineSettings(
         boolean hidesCommands,
         boolean quiesces,
         GroupSpec group,
+        long firstIndex,
         Optional<String> restoredCluster) {}

@@ -285,7 +285,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
         long leaderlessNanos = engine.leaderlessNanos();
         return leaderlessNanos == 0
                 || (leaderlessNanos < ELECTION_TIMEOUTS * electionTimeout.toNanos()
-                        && !engine.founding().isRefused(engine.status()));
+                        && !engine.bootstrap().decision().marksWiped());
     }
 
     /** Sets what each change of members waits for at the leader. Its failure refuses the change. */

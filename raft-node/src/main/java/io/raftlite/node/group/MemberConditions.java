@@ -2,16 +2,20 @@ package io.raftlite.node.group;
 
 import static io.raftlite.protocol.ConditionCode.APPLY_STALLED;
 import static io.raftlite.protocol.ConditionCode.BACKUP_FAILING;
+import static io.raftlite.protocol.ConditionCode.BOOTSTRAP_BLOCKED;
 import static io.raftlite.protocol.ConditionCode.CATCHING_UP;
 import static io.raftlite.protocol.ConditionCode.COMMIT_STALLED;
 import static io.raftlite.protocol.ConditionCode.DATA_CHECK_FAILING;
 import static io.raftlite.protocol.ConditionCode.DISK_FULL;
 import static io.raftlite.protocol.ConditionCode.DISK_STALLED;
+import static io.raftlite.protocol.ConditionCode.FOUNDER_MISSING;
 import static io.raftlite.protocol.ConditionCode.HALTED;
 import static io.raftlite.protocol.ConditionCode.LOG_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.NO_LEADER;
 import static io.raftlite.protocol.ConditionCode.NO_THREADS;
 import static io.raftlite.protocol.ConditionCode.PROTOCOL_STALLED;
+import static io.raftlite.protocol.ConditionCode.RECOVERED_ELSEWHERE;
+import static io.raftlite.protocol.ConditionCode.RECOVERY_HELD;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_FAILING;
 import static io.raftlite.protocol.ConditionCode.STEPPED_ASIDE;
@@ -23,6 +27,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Stall;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.Decision;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
@@ -55,6 +60,7 @@ public final class MemberConditions implements GroupChecks.Group {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeHost host;
+    private final String group;
     private final Engine engine;
     private final GroupLifecycle lifecycle;
     private final Optional<DataDirectory> directory;
@@ -73,12 +79,14 @@ public final class MemberConditions implements GroupChecks.Group {
 
     MemberConditions(
             NodeHost host,
+            String group,
             Engine engine,
             GroupLifecycle lifecycle,
             Optional<DataDirectory> directory,
             Optional<BackupSchedule> schedule,
             FileMonitor files) {
         this.host = host;
+        this.group = group;
         this.engine = engine;
         this.lifecycle = lifecycle;
         this.directory = directory;
@@ -90,6 +98,8 @@ public final class MemberConditions implements GroupChecks.Group {
     /** Returns all conditions, the worst first; reads the disk. */
     public List<Condition> all() {
         List<Condition> all = ofService();
+        addBootstrap(all, engine.bootstrap().decision());
+        host.recovery().applier().held(group).ifPresent(decision -> addBootstrap(all, decision));
         if (all.stream().noneMatch(condition -> condition.is(DISK_FULL)) && lacksSpace()) {
             all.add(Condition.of(DISK_FULL, "its disk is full", false));
         }
@@ -104,6 +114,21 @@ public final class MemberConditions implements GroupChecks.Group {
         add(all, BACKUP_FAILING, schedule.flatMap(BackupSchedule::failure));
         add(all, TASK_FAILING, engine.meters().taskFailures().explanation(System.nanoTime()));
         return all;
+    }
+
+    /** These say why the member has no leader, which is what makes it unready. */
+    private static void addBootstrap(List<Condition> all, Decision decision) {
+        if (!decision.reason().needsOperator()) {
+            return;
+        }
+        ConditionCode kind =
+                switch (decision.reason()) {
+                    case FOUNDER_MISSING -> FOUNDER_MISSING;
+                    case RECOVERED_CLUSTER -> RECOVERED_ELSEWHERE;
+                    case LOST_NODE_HAS_LOG, LOST_NODE_STARTING -> RECOVERY_HELD;
+                    default -> BOOTSTRAP_BLOCKED;
+                };
+        all.add(Condition.of(kind, decision.describe(), false));
     }
 
     private static void add(List<Condition> all, ConditionCode kind, Optional<String> detail) {

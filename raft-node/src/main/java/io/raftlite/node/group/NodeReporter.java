@@ -2,6 +2,7 @@ package io.raftlite.node.group;
 
 import io.raftlite.EntryId;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.Reason;
 import io.raftlite.common.Release;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.node.NodeConfig;
@@ -66,7 +67,8 @@ record NodeReporter(
         Status raft = node.status();
         MembershipView members = new MembershipView(node);
         RestorableMachine restorable = machine.restorable();
-        boolean awaitsRestart = host.recovery().awaitsRestart(config);
+        boolean awaitsRestart = host.recovery().awaitsRestart(config)
+                || engine.bootstrap().decision().reason() == Reason.RECOVERED_CLUSTER;
         List<Condition> conditions = conditions();
         return new StatusResponse(
                 raft.self().value(),

@@ -1,5 +1,7 @@
 package io.raftlite.node.host;
 
+import io.raftlite.Bootstrap;
+import io.raftlite.NodeId;
 import io.raftlite.common.Libraries;
 import io.raftlite.common.Platform;
 import io.raftlite.common.SerialExecutor;
@@ -10,6 +12,7 @@ import io.raftlite.http.Wire;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.backup.BackupSchedule;
+import io.raftlite.node.config.GroupSpec;
 import io.raftlite.node.config.NodeTuning;
 import io.raftlite.node.config.StartFailures;
 import io.raftlite.node.engine.DatabaseSnapshots;
@@ -109,6 +112,10 @@ public final class NodeHost implements EngineHost, AutoCloseable {
     private final GroupChecks groupChecks;
     private final LeadershipDrain drain;
     private final NodeRecovery recovery;
+
+    /** The nodes in the settings of the groups that have had a committed log here since the start. */
+    private final Set<NodeId> nodesOfLogs = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile @Nullable HttpServer server;
 
@@ -295,6 +302,26 @@ public final class NodeHost implements EngineHost, AutoCloseable {
         drain.elected();
     }
 
+    /**
+     * A disk is lost with all its groups. So a fixed group whose founders already share a log with this node was added to a running
+     * cluster, and must not wait for a founder that is down or was replaced. The catalog knows whether one of its groups has begun.
+     */
+    @Override
+    public Bootstrap bootstrap(EngineSettings group) {
+        boolean isAddedLater = group.group().type() == GroupSpec.Type.FIXED
+                && nodesOfLogs.containsAll(group.members().keySet());
+        return isAddedLater || group.group().isRunTime()
+                ? Bootstrap.MAJORITY
+                : config.settings().bootstrap();
+    }
+
+    @Override
+    public void hasLog(EngineSettings group) {
+        if (!group.group().isRunTime()) {
+            nodesOfLogs.addAll(group.members().keySet());
+        }
+    }
+
     @Override
     public boolean holdsElections(String group, DataDirectory data) {
         return recovery.holdsElections(group, data);
@@ -384,6 +411,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
                 tuning.hidesCommands(),
                 !isPlain && tuning.wire() == Wire.STREAM,
                 group.group(),
+                tuning.firstIndex(),
                 tuning.restore().map(file -> group.clusterId()));
     }
 

@@ -1,6 +1,7 @@
 package io.raftlite.node.recovery;
 
-import io.raftlite.Configuration;
+import io.raftlite.NodeId;
+import io.raftlite.bootstrap.Evidence;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Survey.Response;
 import io.raftlite.node.recovery.SurvivorReport.Node;
@@ -10,37 +11,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
 /**
- * Asks the nodes that a plan gives up once more, right before it is applied. Hours may have passed since the plan was made, and a
- * majority that is back may have taken writes. The groups of a node share the responses. Thread-safe.
+ * Gathers the evidence about the nodes that a plan gives up, right before it is applied. Hours may have passed since the plan was
+ * made, and a majority that is back may have taken writes. The groups of a node share the responses. Thread-safe.
  */
-public final class LostNodeProbe {
+final class LostNodeProbe {
+
     /** Each round may wait for a timeout, so one must serve the start of many groups. */
     private static final long FRESH_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /**
+     * The copy that a plan is about to be applied to.
+     *
+     * @param groupId its id in the catalog; empty if the catalog has not made it
+     * @param lost the ids of the lost nodes of the plan
+     */
+    record Target(GroupOrder order, String clusterName, String groupId, Set<String> lost) {}
 
     private final PeerApiClient peers;
     private final Executor background;
     private final Map<Node, Response> responses = new HashMap<>();
     private long askedNanos = System.nanoTime();
 
-    public LostNodeProbe(PeerApiClient peers, Executor background) {
+    LostNodeProbe(PeerApiClient peers, Executor background) {
         this.peers = peers;
         this.background = background;
     }
 
     /**
-     * Returns the ids of the nodes that may still serve a cluster which an order retires; blocks.
+     * Returns what the nodes have of a group; blocks.
      *
-     * @param own the latest configuration of the copy at this node
-     * @param others the nodes that may have the group, and that the order leaves out
-     * @param lost the ids of the lost nodes of the plan
+     * @param others the nodes that may have the group, and that the order leaves out; one may be listed with several addresses
      */
-    public synchronized SortedSet<String> returned(
-            GroupOrder order, Configuration own, List<Node> others, Set<String> lost) {
+    synchronized SortedMap<NodeId, Evidence> gather(Target target, List<Node> others) {
         if (System.nanoTime() - askedNanos > FRESH_NANOS) {
             responses.clear();
             askedNanos = System.nanoTime();
@@ -49,32 +56,52 @@ public final class LostNodeProbe {
                 others.stream().filter(node -> !responses.containsKey(node)).toList();
         Survey.ask(unasked, Survey.TIMEOUT, peers, background)
                 .forEach(response -> responses.put(response.asked(), response));
-        SortedSet<String> returned = new TreeSet<>();
-        responses.forEach((node, response) -> {
-            if (others.contains(node) && mayServe(response, order, own, lost.contains(node.id()))) {
-                returned.add(node.id());
-            }
-        });
-        return returned;
+        SortedMap<NodeId, Evidence> evidence = new TreeMap<>();
+        for (Node node : others) {
+            Optional.ofNullable(responses.get(node))
+                    .ifPresent(response -> evidence.merge(
+                            NodeId.of(node.id()),
+                            evidence(response, target),
+                            (one, other) -> one.hasLog() || other.equals(Evidence.UNREACHABLE) ? one : other));
+        }
+        return evidence;
     }
 
-    private static boolean mayServe(Response response, GroupOrder order, Configuration own, boolean isLost) {
-        Optional<SurvivorReport> report = response.report();
-        if (report.isEmpty()) {
+    /** Makes the next round ask these nodes again. */
+    synchronized void forget(List<NodeId> nodes) {
+        responses.keySet().removeIf(node -> nodes.contains(NodeId.of(node.id())));
+    }
+
+    private static Evidence evidence(Response response, Target target) {
+        boolean isLost = target.lost.contains(response.asked().id());
+        SurvivorReport report = response.report().orElse(null);
+        if (report == null) {
             // A node that is starting refuses to report. Another server may have the address by now.
-            return isLost
-                    && response.refusal()
-                            .filter(PeerApiClient.RefusedException::isOfNode)
-                            .isPresent();
+            boolean isOfNode = response.refusal()
+                    .filter(PeerApiClient.RefusedException::isOfNode)
+                    .isPresent();
+            return isLost && isOfNode ? Evidence.STARTING : Evidence.UNREACHABLE;
         }
-        boolean isOpening = report.get().unavailable().stream()
-                .anyMatch(copy -> copy.group().equals(order.group()));
-        return (isLost && isOpening)
-                || report.get().copies().stream()
-                        .filter(copy -> copy.group().equals(order.group()) && !copy.isEmpty())
-                        // A sole founder on a new disk has a second log, with the id of the old cluster.
-                        .filter(copy -> copy.configuration().logId() == own.logId() || copy.isMemberOf(own))
-                        .anyMatch(copy -> order.retired().contains(copy.cluster())
-                                && !report.get().isolated().contains(copy.group()));
+        GroupOrder order = target.order;
+        if (isLost && report.unavailable().stream().anyMatch(copy -> isOf(target, copy.group(), copy.groupId()))) {
+            return Evidence.STARTING;
+        }
+        return report.copies().stream()
+                .filter(copy -> isOf(target, copy.group(), copy.groupId()) && !copy.isEmpty())
+                .filter(copy -> copy.birth().clusterName().equals(target.clusterName))
+                // The plan has judged the copies of the survivors. Only one that still serves the old cluster lacks the
+                // plan.
+                .filter(copy -> isLost
+                        || (order.retired().contains(copy.cluster())
+                                && !report.isolated().contains(copy.group())))
+                .map(copy -> Evidence.ofLog(copy.cluster().equals(order.cluster()), false, false))
+                .findFirst()
+                .orElse(Evidence.EMPTY);
+    }
+
+    /** A name comes back after a delete. A copy without an id may have lost the file with it, so it counts. */
+    private static boolean isOf(Target target, String group, String groupId) {
+        return group.equals(target.order.group())
+                && (groupId.isEmpty() || target.groupId.isEmpty() || groupId.equals(target.groupId));
     }
 }

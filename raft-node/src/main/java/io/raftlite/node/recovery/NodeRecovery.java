@@ -49,7 +49,7 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
         this.config = config;
         this.plan = plan;
         this.reporter = new SurvivorReporter(config, isPlain, groups);
-        this.applier = new PlanApplier(config, this::plan, peers, background);
+        this.applier = new PlanApplier(config, this::plan, reporter::groupId, peers, background);
         this.followUp = new RecoveryFollowUp(config, this, reporter, groups, peers, background);
         this.coordinator = new RecoveryCoordinator(this, peers, background);
     }
@@ -147,7 +147,7 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
     private void isolateIfRetired(RecoverableGroup group, GroupOrder order) {
         if (order.retired().contains(group.birth().cluster())) {
             group.engine().holdElections(true);
-            group.engine().transport().close();
+            group.engine().transport().cutOff();
             isolated.add(group.name());
         }
     }
@@ -178,6 +178,7 @@ public final class NodeRecovery implements RecoveryCoordinator.Survivor {
         StagedPlan merged = new StagedPlan(next.lost(), hasUndecided ? plan.unseen() : next.unseen(), orders);
         merged.write(config.data());
         plan = merged;
+        applier.planReplaced();
         stagedNanos = System.nanoTime();
         logger.warn(
                 "{} [MEMBER] has stored the plan of a recovery; restart it lost={} groups={}",

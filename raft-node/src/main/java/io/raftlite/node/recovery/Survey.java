@@ -62,10 +62,11 @@ public final class Survey {
         }
     }
 
-    /** Returns the ids of the clusters that some nodes have recovered, by the names of those clusters; blocks for a second. */
-    public static Map<String, String> recoveredClusters(List<Node> nodes, PeerApiClient peers, Executor background) {
+    /** Returns the ids of the clusters that some nodes have recovered, by the names of those clusters; blocks. */
+    static Map<String, String> recoveredClusters(
+            List<Node> nodes, Duration timeout, PeerApiClient peers, Executor background) {
         Map<String, String> clusters = new TreeMap<>();
-        ask(nodes, Duration.ofSeconds(1), peers, background).stream()
+        ask(nodes, timeout, peers, background).stream()
                 .flatMap(response -> response.report.stream())
                 .sorted(Comparator.comparingLong(SurvivorReport::recoveries))
                 .forEach(report -> clusters.putAll(report.recoveredClusters()));

@@ -3,6 +3,7 @@ package io.raftlite.http.admission;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.http.codec.MalformedException;
 import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
@@ -28,6 +29,7 @@ public final class AdmissionCheck {
     private final Supplier<Map<NodeId, ? extends KnownPeer>> peers;
     private final MemberCertificates certificates;
     private final boolean isForMembers;
+    private final EvidenceListener evidence;
     private final AtomicBoolean isWarned = new AtomicBoolean();
 
     /**
@@ -42,9 +44,10 @@ public final class AdmissionCheck {
             TlsPolicy tls,
             Supplier<Map<NodeId, ? extends KnownPeer>> peers,
             Predicate<String> isNode,
-            boolean isForMembers) {
+            boolean isForMembers,
+            EvidenceListener evidence) {
         this.self = self;
-
+        this.evidence = evidence;
         this.tls = tls;
         this.peers = peers;
         this.certificates = new MemberCertificates(self, tls, peers, isNode);
@@ -88,11 +91,13 @@ public final class AdmissionCheck {
      * cluster.
      */
     public Optional<Refusal> refusal(@Nullable SSLSession sender, WireHeaders headers) {
-        reportIfCalledWiped(sender, headers);
+        reportCaller(sender, headers);
         return MemberCertificates.refusal(tls, sender)
                 .or(() -> refusal(headers)
                         .map(wrong ->
-                                certificates.isOfNonMember(sender) ? wrong.forNonMember() : reported(headers, wrong)))
+                                certificates.isOfNonMember(sender) ? wrong.forNonMember() : reported(headers, wrong))
+                        // A founder that a recovery has left out is no member, and must learn of this log all the same.
+                        .map(wrong -> wrong.with(self.describeTo(headers))))
                 .or(() -> certificates.refusal(sender, headers))
                 .or(() -> isForMembers
                                 && !peers.get().containsKey(headers.envelope().from())
@@ -100,26 +105,16 @@ public final class AdmissionCheck {
                         : Optional.empty());
     }
 
-    /**
-     * Reports a sender of this cluster, or of a namesake, that has recorded another incarnation of this node. That includes a sender
-     * with another log, but not one that is only behind in the same log.
-     */
-    private void reportIfCalledWiped(@Nullable SSLSession sender, WireHeaders headers) {
+    /** Reports a sender that has a log, whether it is admitted or not. Once this node has one too, only its lost disk matters. */
+    private void reportCaller(@Nullable SSLSession sender, WireHeaders headers) {
         Envelope envelope = headers.envelope();
-        Handshake own = self.handshake(WireHeaders.UNBOUND);
-        Handshake other = headers.handshake();
-        if (!own.isCalledWipedBy(other)
-                || !envelope.to().equals(self.id())
-                || MemberCertificates.refusal(tls, sender).isPresent()
-                || certificates.refusal(sender, headers).isPresent()) {
-            return;
-        }
-        boolean isAhead = envelope.cluster().equals(self.cluster())
-                ? other.logId() != own.logId() || other.configurationIndex() > own.configurationIndex()
-                : self.isNamesake(headers) && !self.beginsAbove(headers);
-        if (isAhead) {
-            headers.address().ifPresent(address -> self.calledWiped(envelope.from(), address));
-        }
+        self.ofCaller(headers)
+                .filter(caller -> caller.knowsOtherDisk() || self.hasInitialConfiguration())
+                .filter(caller -> envelope.to().equals(self.id())
+                        && headers.address().isPresent()
+                        && MemberCertificates.refusal(tls, sender).isEmpty()
+                        && certificates.refusal(sender, headers).isEmpty())
+                .ifPresent(caller -> evidence.onCall(envelope.from(), caller));
     }
 
     public Optional<Refusal> refusal(WireHeaders headers) {

@@ -3,12 +3,13 @@ package io.raftlite.http.admission;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.NodeId;
+import io.raftlite.Status;
+import io.raftlite.bootstrap.Evidence;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 
 /**
  * Builds the handshake headers of this node's messages: its identity, the run id of its process, its address, the id of its
@@ -26,7 +27,8 @@ public final class LocalHandshake {
     private volatile long logId;
     private volatile long firstIndex = 1;
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
-    private volatile BiConsumer<NodeId, URI> onCalledWiped = (member, at) -> {};
+    private volatile boolean isRecovered;
+    private volatile boolean hasLeader;
     private volatile String clusterName = "";
     private final AtomicLong version = new AtomicLong();
 
@@ -86,12 +88,23 @@ public final class LocalHandshake {
         return configuration == 0;
     }
 
-    /** Sets the committed id of this node's log, and its first index, which matters only while there is no such id. */
-    public void log(long committedId, long first) {
-        if (committedId != logId || (committedId == 0 && first != firstIndex)) {
-            logId = committedId;
-            firstIndex = first;
+    /** Takes the state of this node's log. It is called in every iteration of the event loop, so it writes only on a change. */
+    public void log(Status status) {
+        // The first index matters for admission only while there is no committed id.
+        boolean changesAdmission =
+                status.logId() != logId || (status.logId() == 0 && status.firstIndex() != firstIndex);
+        if (changesAdmission || status.firstIndex() != firstIndex) {
+            logId = status.logId();
+            firstIndex = status.firstIndex();
+        }
+        if (changesAdmission) {
             changed();
+        }
+        if (isRecovered != (status.configuration().recoveries() > 0)) {
+            isRecovered = !isRecovered;
+        }
+        if (hasLeader == status.leader().isNone()) {
+            hasLeader = !hasLeader;
         }
     }
 
@@ -99,15 +112,6 @@ public final class LocalHandshake {
     public boolean hasCommittedOtherLog(long id) {
         long committed = logId;
         return id != 0 && committed != 0 && id != committed;
-    }
-
-    public void onCalledWiped(BiConsumer<NodeId, URI> listener) {
-        onCalledWiped = listener;
-    }
-
-    /** Reports that the member at this address has recorded another incarnation of this node. */
-    public void calledWiped(NodeId member, URI at) {
-        onCalledWiped.accept(member, at);
     }
 
     public void clusterName(String ofCluster) {
@@ -121,17 +125,37 @@ public final class LocalHandshake {
                 && !cluster.equals(sender.envelope().cluster());
     }
 
-    /**
-     * Returns whether this log begins above the configuration of a sender. It then replaces the sender's log, as after a start from a
-     * backup. A log that has replaced this one has jumped above it.
-     */
-    boolean beginsAbove(WireHeaders sender) {
-        return firstIndex > sender.handshake().configurationIndex();
+    /** Returns what this node has of the group, for a sender of the same cluster name that has no log; else nothing. */
+    public Optional<Evidence> describeTo(WireHeaders sender) {
+        boolean isOfSameCluster = cluster.equals(sender.envelope().cluster());
+        if (!(isOfSameCluster || isNamesake(sender))
+                || sender.run() == WireHeaders.NO_RUN
+                || Evidence.showsLog(sender.handshake())) {
+            return Optional.empty();
+        }
+        if (isRecovered || logId != 0 || (configuration > 0 && configuration != WireHeaders.ANY_CONFIGURATION)) {
+            Evidence.Kind kind = isRecovered ? Evidence.Kind.RECOVERED_LOG : Evidence.Kind.LOG;
+            return Optional.of(new Evidence(kind, isOfSameCluster, hasLeader, false, ""));
+        }
+        // Another node at a founder's address cannot respond for that founder.
+        if (isOfSameCluster || !id.equals(sender.envelope().to())) {
+            return Optional.empty();
+        }
+        return Optional.of(clusterWithoutBackup.isPresent() ? Evidence.BACKUP : Evidence.EMPTY);
     }
 
-    /** Returns whether this log has begun with nothing, and not with a backup or a first index. */
-    public boolean beginsEmpty() {
-        return firstIndex == 1;
+    /** Returns what a request shows of a sender of the same cluster name that has a log; else nothing. */
+    Optional<Evidence> ofCaller(WireHeaders sender) {
+        boolean isOfSameCluster = cluster.equals(sender.envelope().cluster());
+        Handshake other = sender.handshake();
+        if (!(isOfSameCluster || isNamesake(sender)) || !(Evidence.showsLog(other) || other.peerIncarnation() != 0)) {
+            return Optional.empty();
+        }
+        // Release 1.4 does not say whether it has a leader. Assuming one halts this node just where that release would
+        // halt.
+        boolean isLed = sender.hasLeader().orElse(isOfSameCluster || other.configurationIndex() >= firstIndex);
+        return Optional.of(Evidence.ofCaller(handshake(WireHeaders.UNBOUND), other, isOfSameCluster, isLed)
+                .at(sender.address().map(URI::toString).orElse("")));
     }
 
     /** Makes all channels check their senders again; call it after a change of anything that admission depends on. */
@@ -176,6 +200,7 @@ public final class LocalHandshake {
                 sent.configurationIndex(),
                 WireHeaders.FRAMES_READ,
                 sent.logId(),
-                clusterName);
+                clusterName,
+                Optional.of(hasLeader));
     }
 }

@@ -2,12 +2,22 @@ package io.raftlite.http.codec;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.raftlite.bootstrap.Evidence;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
 
 /** A {@link Refusal} as a problem document. RFC 9457 "Problem Details for HTTP APIs". */
 public final class ProblemJson {
     public static final String CONTENT_TYPE = "application/problem+json";
+
+    /** The values of the field {@code copy}. They are part of the protocol. */
+    private static final Map<Evidence.Kind, String> COPIES = Map.of(
+            Evidence.Kind.EMPTY, "empty",
+            Evidence.Kind.BACKUP, "backup",
+            Evidence.Kind.LOG, "log",
+            Evidence.Kind.RECOVERED_LOG, "recovered-log");
 
     private ProblemJson() {}
 
@@ -22,6 +32,11 @@ public final class ProblemJson {
         json.addProperty("outcome", "not-applied");
         json.addProperty("retryable", refusal.status() == 503);
         json.addProperty("hint", refusal.hint());
+        refusal.copy().ifPresent(copy -> {
+            json.addProperty("copy", COPIES.get(copy.kind()));
+            json.addProperty("sameCluster", copy.isOfSameCluster());
+            json.addProperty("hasLeader", copy.hasLeader());
+        });
         return ByteBuffer.wrap(json.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -48,6 +63,18 @@ public final class ProblemJson {
                 fields.text("code"),
                 fields.textOrEmpty("title"),
                 fields.text("detail"),
-                fields.textOrEmpty("hint"));
+                fields.textOrEmpty("hint"),
+                copy(fields));
+    }
+
+    private static Optional<Evidence> copy(JsonFields fields) throws MalformedException {
+        String copy = fields.textOrEmpty("copy");
+        for (Map.Entry<Evidence.Kind, String> kind : COPIES.entrySet()) {
+            if (kind.getValue().equals(copy)) {
+                return Optional.of(new Evidence(
+                        kind.getKey(), fields.flagOrFalse("sameCluster"), fields.flagOrFalse("hasLeader"), false, ""));
+            }
+        }
+        return Optional.empty();
     }
 }

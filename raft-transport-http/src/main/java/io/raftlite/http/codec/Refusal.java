@@ -3,8 +3,10 @@ package io.raftlite.http.codec;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.Evidence;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -14,8 +16,9 @@ import java.util.Set;
  * @param code identifies the cause for programs
  * @param detail states the cause for people, with the values that do not match
  * @param hint says how to fix it
+ * @param copy what the refusing node has of the group, for a sender without a log. Releases before 1.5 do not say it
  */
-public record Refusal(int status, String code, String title, String detail, String hint) {
+public record Refusal(int status, String code, String title, String detail, String hint, Optional<Evidence> copy) {
     private static final String OTHER_FORM =
             "give --peers at every node of the cluster in one form, all as URLs or all as ID=URL";
     private static final int MAX_SENTENCE_LENGTH = 600;
@@ -23,6 +26,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
     public static final String WIPED_FOUNDER = "wiped-founder";
     public static final String NOT_ENCRYPTED = "not-encrypted";
     private static final String OTHER_LOG = "other-log";
+    private static final String UPGRADE_REQUIRED = "upgrade-required";
     private static final String NO_BACKUP = "no-backup";
     private static final Set<String> WRONG_NODE_CODES = Set.of(
             "misdirected",
@@ -42,6 +46,31 @@ public record Refusal(int status, String code, String title, String detail, Stri
     public static final String COPIED = "copied";
 
     public static final String NOT_READY = "snapshot-not-ready";
+
+    public Refusal(int status, String code, String title, String detail, String hint) {
+        this(status, code, title, detail, hint, Optional.empty());
+    }
+
+    public Refusal with(Optional<Evidence> ownCopy) {
+        return new Refusal(status, code, title, detail, hint, ownCopy);
+    }
+
+    /** Returns what this refusal shows an empty founder of the refusing node. Empty if a proxy has refused only the link. */
+    public Optional<Evidence> evidence() {
+        // An empty founder has recorded no incarnation of the peer, so the refusal is about its own.
+        boolean knowsOtherDisk = code.equals(WIPED) || code.equals(WIPED_FOUNDER);
+        if (copy.isPresent()) {
+            return copy.map(
+                    said -> new Evidence(said.kind(), said.isOfSameCluster(), said.hasLeader(), knowsOtherDisk, ""));
+        }
+        return switch (code) {
+            case WIPED, WIPED_FOUNDER, OTHER_LOG ->
+                Optional.of(Evidence.ofLog(!code.equals(WIPED_FOUNDER), false, knowsOtherDisk));
+            case NO_BACKUP -> Optional.of(Evidence.BACKUP);
+            case UPGRADE_REQUIRED -> Optional.empty();
+            default -> Optional.of(status == 503 && isFromNode() ? Evidence.STARTING : Evidence.UNREACHABLE);
+        };
+    }
 
     /** Returns the cause and the fix in one line. */
     public String message() {
@@ -283,7 +312,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
     public static Refusal needsUpgrade(String protocol) {
         return new Refusal(
                 426,
-                "upgrade-required",
+                UPGRADE_REQUIRED,
                 "Upgrade required",
                 "a stream between nodes is a connection of HTTP/1.1 that is upgraded to " + protocol,
                 "if a proxy is between the nodes, let it pass the headers Connection: upgrade and Upgrade: "

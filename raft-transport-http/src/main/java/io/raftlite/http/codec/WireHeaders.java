@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The six headers of the envelope are required. Optional are the protocol version, the sender's display name, its run id
  * (random at each start of its process), its address, the id of its log, the newest configuration in it, the frames that it
- * reads, the name of its cluster, and the incarnation that the receiver must have.
+ * reads, the name of its cluster, whether it has a leader, and the incarnation that the receiver must have.
  *
  * @param name empty if the sender gave none
  * @param run {@link #NO_RUN} if the sender gave none
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param frames the highest kind of frame that the sender reads; 0 if not given
  * @param logId the id of the sender's log, which in a request of the protocol need not be committed; 0 if not given
  * @param clusterName outlasts the changes of the cluster's id; empty if not given
+ * @param hasLeader whether the sender knows a leader; empty if not given, as before release 1.5
  */
 public record WireHeaders(
         Envelope envelope,
@@ -44,7 +45,8 @@ public record WireHeaders(
         long configuration,
         long frames,
         long logId,
-        String clusterName) {
+        String clusterName,
+        Optional<Boolean> hasLeader) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
@@ -66,6 +68,7 @@ public record WireHeaders(
     static final String UNBOUND_CONFIGURATION = "X-Raft-Unbound-Configuration";
 
     static final String LOG = "X-Raft-Log";
+    static final String HAS_LEADER = "X-Raft-Has-Leader";
     static final String FRAMES = "X-Raft-Frames";
 
     /** The headers that every message must have. */
@@ -97,7 +100,17 @@ public record WireHeaders(
     /** Returns the headers of a message with this envelope and name, and no optional header. */
     public static WireHeaders of(Envelope envelope, String name) {
         return new WireHeaders(
-                envelope, name, PROTOCOL_VERSION, NO_RUN, UNBOUND, Optional.empty(), ANY_CONFIGURATION, 0, 0, "");
+                envelope,
+                name,
+                PROTOCOL_VERSION,
+                NO_RUN,
+                UNBOUND,
+                Optional.empty(),
+                ANY_CONFIGURATION,
+                0,
+                0,
+                "",
+                Optional.empty());
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -163,7 +176,8 @@ public record WireHeaders(
                 number(lookup, CONFIGURATION, number(lookup, UNBOUND_CONFIGURATION, ANY_CONFIGURATION)),
                 number(lookup, FRAMES, 0),
                 number(lookup, LOG, 0),
-                text(lookup, CLUSTER_NAME));
+                text(lookup, CLUSTER_NAME),
+                Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals));
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -265,6 +279,7 @@ public record WireHeaders(
         if (!clusterName.isEmpty()) {
             out.accept(CLUSTER_NAME, encode(clusterName));
         }
+        hasLeader.ifPresent(has -> out.accept(HAS_LEADER, has.toString()));
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));
         }

@@ -88,7 +88,7 @@ public final class InboundChannels implements InboundLink.Group {
                 || (!isClosed && hasCapacity(headers.get().envelope().from()))) {
             return headers;
         }
-        refuse.accept(isClosed ? Refusal.stopping() : Refusal.tooManyNonMembers());
+        refuse.accept(isClosed ? Refusal.stopping().with(self.describeTo(headers.get())) : Refusal.tooManyNonMembers());
         return Optional.empty();
     }
 

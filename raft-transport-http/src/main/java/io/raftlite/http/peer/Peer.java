@@ -2,6 +2,8 @@ package io.raftlite.http.peer;
 
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.http.admission.AdmissionCheck;
 import io.raftlite.http.admission.DuplicateDetector;
 import io.raftlite.http.admission.KnownPeer;
@@ -21,7 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** This node's state for one other member: its address, its health, and the sender of requests to it. */
-public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Member {
+public final class Peer implements KnownPeer, PeerListener {
     /** The minimum interval between checks of another address that a peer has announced. */
     private static final long PROBE_NANOS = 1_000_000_000;
 
@@ -35,13 +37,13 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
     private final AddressResolver resolver;
     private final DuplicateDetector duplicates = new DuplicateDetector();
     private volatile Destination destination;
-    private volatile BootstrapGuard.PeerLog log = BootstrapGuard.PeerLog.UNKNOWN;
     private volatile long probedNanos;
 
     /**
      * The parts of the transport that all peers share.
      *
      * @param self who this node is
+     * @param messages receives the messages of members
      * @param copied receives the reason if a peer refuses this node as a copy of a member
      * @param failed receives the peer to which a request has failed
      */
@@ -49,7 +51,8 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
             LocalHandshake self,
             AdmissionCheck admission,
             GroupInbox inbox,
-            BootstrapGuard guard,
+            Consumer<Message> messages,
+            EvidenceListener evidence,
             PeerSender.Settings sending,
             Consumer<String> copied,
             Consumer<NodeId> failed,
@@ -106,16 +109,6 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
     @Override
     public List<URI> assignedAddresses() {
         return resolver.assigned();
-    }
-
-    @Override
-    public void probe() {
-        sender.probe();
-    }
-
-    @Override
-    public BootstrapGuard.PeerLog log() {
-        return log;
     }
 
     @Override
@@ -176,7 +169,7 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
             }
             sender.probe();
         }
-        return shared.guard;
+        return shared.messages;
     }
 
     /** Adds an address at which the peer may be, and checks who is there if it is a new one. */
@@ -225,19 +218,16 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
         } else {
             attemptFailed(startedNanos, false);
         }
-        ended(hasData(headers));
+        if (self.hasInitialConfiguration()) {
+            boolean hasLeader = headers.hasLeader().orElse(false);
+            report(Evidence.showsLog(headers.handshake()) ? Evidence.ofLog(true, hasLeader, false) : Evidence.EMPTY);
+        }
     }
 
-    /** Only a leader appends a configuration, so a log with one was founded. */
-    private static boolean hasData(WireHeaders headers) {
-        return headers.handshake().configurationIndex() > 0;
-    }
-
-    private void ended(boolean hasData) {
-        BootstrapGuard.PeerLog now = hasData ? BootstrapGuard.PeerLog.COMMITTED : BootstrapGuard.PeerLog.NONE;
-        if (now != log) {
-            log = now;
-            shared.guard.requestEnded();
+    /** Reports what a request has shown of the peer's log, which matters only while this node has none. */
+    private void report(Evidence evidence) {
+        if (self.hasInitialConfiguration()) {
+            shared.evidence.onResponse(id, evidence.at(address().toString()));
         }
     }
 
@@ -255,7 +245,7 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
 
     @Override
     public void receive(Message response) {
-        shared.guard.accept(response);
+        shared.messages.accept(response);
     }
 
     @Override
@@ -288,17 +278,10 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
 
     private void refused(Refusal refusal, long startedNanos) {
         health.refused(refusal, network.nanoTime());
-        ended(refusal.isForOtherData());
+        refusal.evidence().ifPresent(this::report);
         sender.endBackoff();
         if (refusal.code().equals(Refusal.COPIED)) {
             shared.copied.accept(refusal.message());
-        } else if (refusal.code().equals(Refusal.WIPED) && self.hasInitialConfiguration()) {
-            // This node has never recorded an incarnation of the peer, so the refusal is about its own.
-            self.calledWiped(id, address());
-        } else if (refusal.code().equals(Refusal.WIPED_FOUNDER) && self.beginsEmpty()) {
-            // Founders with a backup may be replacing that cluster node by node. They only wait, for the
-            // BootstrapGuard.
-            self.calledWiped(id, address());
         } else if (refusal.isFromWrongNode()) {
             shared.failed.accept(id);
             attemptFailed(startedNanos, false);
@@ -316,7 +299,7 @@ public final class Peer implements KnownPeer, PeerListener, BootstrapGuard.Membe
         if (refusal != null) {
             refused(refusal, startedNanos);
         } else if (failure.kind() != Failure.Kind.CANCELED) {
-            ended(false);
+            report(Evidence.UNREACHABLE);
             if (health.failed(failure, startedNanos, network.nanoTime())) {
                 shared.inbox.disconnected(id);
             } else if (failure.kind() == Failure.Kind.TIMEOUT) {

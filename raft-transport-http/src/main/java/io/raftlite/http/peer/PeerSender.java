@@ -1,5 +1,6 @@
 package io.raftlite.http.peer;
 
+import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -163,12 +164,25 @@ public final class PeerSender implements OutboundChannel.Fallback {
     }
 
     /** Checks who is at the peer's address, without a message to send. If all requests are JSON, the next message shows it. */
-    void probe() {
+    public void probe() {
         JsonSender jsonSender = json;
         if (jsonSender == null) {
             control.probe();
         } else if (!settings.isJsonOnly()) {
             jsonSender.probe(hello);
+        }
+    }
+
+    /**
+     * Asks for the peer's headers, unless an open channel has them. A proxy may refuse the upgrade of a probe, so JSON asks with a
+     * pre-vote for term 0, which every release refuses without any effect.
+     */
+    public void askForHeaders() {
+        JsonSender jsonSender = json;
+        if (jsonSender == null) {
+            control.probe();
+        } else {
+            jsonSender.send(new Message.PreVoteRequest(hello, 0, EntryId.ZERO));
         }
     }
 

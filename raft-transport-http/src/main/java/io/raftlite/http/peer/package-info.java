@@ -11,7 +11,7 @@
  * From another member
  *   {@link InboundChannels}       its channels to this group
  *   {@link PendingJsonRequests}   its JSON requests that wait for a response
- *   {@link BootstrapGuard}        withholds pre-votes from an empty node while a member has data
+ *   {@link TransportBootstrap}    passes on what the peers have shown of their logs
  *   {@link GroupInbox}            gets what has arrived
  * </pre>
  *

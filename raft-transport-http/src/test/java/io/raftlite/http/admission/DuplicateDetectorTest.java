@@ -87,6 +87,17 @@ class DuplicateDetectorTest {
 
     private static WireHeaders headers(long run, long configuration) {
         Envelope envelope = new Envelope("c", NodeId.of("a"), NodeId.of("b"), 1, 0, 0);
-        return new WireHeaders(envelope, "", 1, run, WireHeaders.UNBOUND, Optional.empty(), configuration, 13, 0, "");
+        return new WireHeaders(
+                envelope,
+                "",
+                1,
+                run,
+                WireHeaders.UNBOUND,
+                Optional.empty(),
+                configuration,
+                13,
+                0,
+                "",
+                Optional.empty());
     }
 }

@@ -437,6 +437,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Returns the middle of the jump that follows the last recovery; 0 without one. The survivors' logs differ by far less. */
+    long recoveryIndex() {
+        return identity.recovery()
+                .filter(QuorumRecovery::needsAllVotes)
+                .map(recovery -> recovery.lost().index() + LOST_ENTRIES / 2)
+                .orElse(0L);
+    }
+
     IdentityFile identity() {
         return identity;
     }

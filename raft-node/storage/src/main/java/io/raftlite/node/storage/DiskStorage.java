@@ -1,5 +1,6 @@
 package io.raftlite.node.storage;
 
+import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The storage of a {@link io.raftlite.driver.ReplicaDriver} in a directory, in the format of a node. It has threads of its own. */
@@ -47,6 +49,16 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public Storage log() {
         return data.log();
+    }
+
+    @Override
+    public Optional<Configuration> initial() {
+        return Optional.of(data.birth().initial());
+    }
+
+    @Override
+    public long recoveryIndex() {
+        return data.recoveryIndex();
     }
 
     @Override

@@ -1,0 +1,40 @@
+package io.raftlite.client.doctor;
+
+import io.raftlite.client.Examination.Finding;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse.Condition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Says why empty founders bootstrap no cluster. Founders with the same reason share a finding. */
+final class BootstrapFindings {
+
+    private BootstrapFindings() {}
+
+    /** @param isProblem whether nothing else explains why there is no leader */
+    static List<Finding> of(List<StatusReport> reports, boolean isProblem) {
+        Map<Condition, List<String>> waiting = new LinkedHashMap<>();
+        for (StatusReport report : reports) {
+            report.response().conditions().stream()
+                    .filter(condition -> condition.is(ConditionCode.FOUNDER_MISSING)
+                            || condition.is(ConditionCode.BOOTSTRAP_BLOCKED))
+                    .forEach(condition -> waiting.computeIfAbsent(condition, first -> new ArrayList<>())
+                            .add(report.name()));
+        }
+        List<Finding> findings = new ArrayList<>();
+        waiting.forEach((condition, names) -> {
+            String nodes = String.join(" and ", names);
+            String what = "no cluster is bootstrapped at " + nodes + ", because " + condition.detail();
+            findings.add(new Finding(isProblem, what, advice(condition, names.get(0))));
+        });
+        return findings;
+    }
+
+    private static String advice(Condition condition, String node) {
+        return condition.is(ConditionCode.FOUNDER_MISSING)
+                ? "start every founder, on an empty directory if its disk is lost"
+                : "start the members that have the data, if they are down; the log of " + node + " has the other ways";
+    }
+}

@@ -1,0 +1,205 @@
+package io.raftlite.bootstrap;
+
+import io.raftlite.Bootstrap;
+import io.raftlite.Clock;
+import io.raftlite.Configuration;
+import io.raftlite.Message;
+import io.raftlite.NodeId;
+import io.raftlite.RaftConfig;
+import io.raftlite.Status;
+import io.raftlite.bootstrap.LocalState.Stage;
+import io.raftlite.replica.LogLimit;
+import io.raftlite.replica.Replica;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes the decisions of the {@link BootstrapRule} for one replica, in a node or a driver: it guards the first election, marks a
+ * wiped disk, halts, and logs why it waits. Only the thread of the replica calls it.
+ */
+public final class MemberBootstrap {
+
+    /** What differs between a node and a driver. */
+    public interface Host {
+        Bootstrap policy();
+
+        LocalState.Origin origin(Status status);
+
+        /** Makes the transport ask the other founders what they have; must not block. */
+        void ask();
+
+        /** Queues a message that was held back for the replica again. */
+        void release(Message message);
+
+        /** Records durably that the cluster had a log before this disk was created. That happens once, so it may wait for the disk. */
+        void markWiped(String reason) throws IOException;
+
+        /** Makes all later starts with this data fail, and returns the cause with which the member halts. */
+        RuntimeException condemn(Decision decision, Evidence witness);
+
+        /** Returns what an operator does about a reason to wait. */
+        String advice(Reason reason);
+    }
+
+    /**
+     * What is known at the start.
+     *
+     * @param initial the founders; empty for a member that has joined
+     */
+    public record Settings(
+            RaftConfig config,
+            Configuration initial,
+            BootstrapGuard.Timeouts timeouts,
+            boolean isWiped,
+            boolean isPermitted,
+            LogLimit lines) {}
+
+    private static final Logger logger = LoggerFactory.getLogger(MemberBootstrap.class);
+
+    private final Settings settings;
+    private final Host host;
+    private final Replica replica;
+    private final Clock clock;
+    private final BootstrapGuard guard;
+    private final List<NodeId> otherFounders;
+    private final long timeoutNanos;
+
+    private Stage stage = Stage.EMPTY;
+    private boolean isWiped;
+    private boolean isPermitted;
+    private long nextAskNanos;
+
+    private Decision decision = Decision.of(Reason.MEMBER);
+    private Decision logged = decision;
+    private long decidedNanos;
+
+    /** Tells a new replica what it may do; call it before the first step. */
+    public MemberBootstrap(Settings settings, Host host, Replica replica, Clock clock) {
+        this.settings = settings;
+        this.host = host;
+        this.replica = replica;
+        this.clock = clock;
+        this.guard = new BootstrapGuard(settings.timeouts, clock, host::release, host::ask);
+        this.otherFounders = settings.initial.voters().stream()
+                .filter(founder -> !founder.equals(settings.config.self()))
+                .toList();
+        this.timeoutNanos = settings.config.electionTimeout().toNanos();
+        // The first election asks by itself, so its evidence is fresh.
+        this.nextAskNanos = clock.nanoTime() + 2 * timeoutNanos;
+        this.isWiped = settings.isWiped;
+        this.isPermitted = settings.isPermitted;
+        if (isWiped) {
+            replica.markWiped();
+        }
+        decide(replica.status());
+    }
+
+    /** Takes the status after a step. Cheap once there is a log. */
+    public void follow(Status status) {
+        if (stage != Stage.EMPTY && !Stage.isUnfounded(status)) {
+            return;
+        }
+        decide(status);
+        if (stage == Stage.EMPTY && clock.nanoTime() >= nextAskNanos) {
+            ask();
+        }
+    }
+
+    /** Asks the other founders now, and again after each election timeout while this one is empty. */
+    public void ask() {
+        nextAskNanos = clock.nanoTime() + timeoutNanos;
+        guard.ask();
+    }
+
+    /** Returns whether a message may reach the replica now. */
+    public boolean passes(Message message) {
+        return guard.passes(message);
+    }
+
+    /** See {@link EvidenceListener#onResponse}. Throws the cause if the member must halt. */
+    public void onResponse(NodeId founder, Evidence evidence) {
+        decide(replica.status());
+        guard.onResponse(founder, evidence);
+        execute();
+    }
+
+    /** See {@link EvidenceListener#onCall}. Throws the cause if the member must halt. */
+    public void onCall(NodeId caller, Evidence evidence) {
+        decide(replica.status());
+        guard.onCall(caller, evidence);
+        execute();
+    }
+
+    /** Gives or takes the catalog's permit. */
+    public void permit(boolean permitted) {
+        isPermitted = permitted;
+        decide(replica.status());
+    }
+
+    public Decision decision() {
+        return decision;
+    }
+
+    private void execute() {
+        Decision now = guard.decision();
+        if (now.action() == Reason.Action.HALT) {
+            throw host.condemn(
+                    now, Objects.requireNonNull(guard.evidence().get(now.nodes().get(0))));
+        }
+        if (now.marksWiped() && !isWiped) {
+            markWiped(now);
+        }
+        decide(replica.status());
+    }
+
+    private void markWiped(Decision cause) {
+        isWiped = true;
+        replica.markWiped();
+        try {
+            host.markWiped(cause.describe() + ", so it bootstraps no cluster");
+        } catch (IOException failure) {
+            logger.warn("{} [DISK] may bootstrap a cluster again after a restart", name(), failure);
+        }
+    }
+
+    private void decide(Status status) {
+        stage = Stage.of(status, settings.initial, settings.config.incarnation());
+        guard.follow(
+                new LocalState(stage, host.origin(status), host.policy(), otherFounders, isWiped, isPermitted), status);
+        Decision now = guard.decision();
+        // A sole founder needs no message, so the guard cannot stop it.
+        boolean waitsAlone = otherFounders.isEmpty() && stage == Stage.EMPTY && now.action() != Reason.Action.BOOTSTRAP;
+        replica.allowFounding(isPermitted && !waitsAlone);
+        if (now.reason() != decision.reason()) {
+            decidedNanos = clock.nanoTime();
+        }
+        decision = now;
+        logIfLasting();
+    }
+
+    /** Each first start waits for a moment, and a late founder until the leader's first append. */
+    private void logIfLasting() {
+        boolean isLasting = decision.marksWiped() || clock.nanoTime() - decidedNanos >= timeoutNanos;
+        boolean isNew = decision.reason() != logged.reason()
+                || (decision.reason() == Reason.FOUNDER_MISSING && !decision.equals(logged));
+        if (!decision.reason().needsOperator() || !isLasting || !isNew) {
+            return;
+        }
+        logged = decision;
+        if (settings.lines.takeLine(LogLimit.WARNING)) {
+            logger.warn(
+                    "{} [MEMBER] bootstraps no cluster, because {}; {} reason={}",
+                    name(),
+                    decision.describe(),
+                    host.advice(decision.reason()),
+                    decision.reason().code());
+        }
+    }
+
+    private String name() {
+        return settings.config.name();
+    }
+}
