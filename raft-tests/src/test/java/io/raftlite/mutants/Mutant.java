@@ -35,7 +35,9 @@ record Mutant(
         /** Simulation of the engine. */
         ENGINE,
         /** The simulation of groups that are created, moved and deleted. */
-        LIFECYCLE
+        LIFECYCLE,
+        /** Exploration of the bootstrap rule, in the scope that the mutant names. */
+        BOOTSTRAP
     }
 
     Mutant(String name, String file, String old, String replacement, String breaks, Finder finder, String scope) {

@@ -18,7 +18,8 @@ final class Mutants {
                         TimerMutants.all(),
                         DatabaseMutants.all(),
                         EngineMutants.all(),
-                        LifecycleMutants.all())
+                        LifecycleMutants.all(),
+                        BootstrapMutants.all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -3,6 +3,8 @@ package io.raftlite.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.explore.Scopes;
+import io.raftlite.explore.bootstrap.BootstrapScope;
+import io.raftlite.explore.bootstrap.BootstrapScopes;
 import io.raftlite.sim.EngineSeedRunner;
 import io.raftlite.sim.LifecycleSeedRunner;
 import io.raftlite.sim.explore.Scope;
@@ -150,6 +152,7 @@ class MutantsTest {
                         List.of(() -> simulate(mutant, search, start), () -> explore(mutant, search, start));
                     case DATABASE -> List.of(() -> simulate(mutant, search, start));
                     case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
+                    case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case ENGINE -> List.of(() -> runEngine(mutant, new EngineSeedRunner(mutated), start));
                 };
@@ -217,6 +220,16 @@ class MutantsTest {
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<Detection> exploreBootstrap(
+            Mutant mutant, BiFunction<String, Long, String> search, long start) {
+        List<String> names =
+                BootstrapScopes.usual().stream().map(BootstrapScope::name).toList();
+        assertThat(names).as("scopes").contains(mutant.scope());
+        return Optional.of(search.apply(ViolationSearch.BOOTSTRAP_SCOPE, (long) names.indexOf(mutant.scope())))
+                .filter(violation -> !violation.isEmpty())
+                .map(violation -> caught(mutant, violation, "bootstrap, " + where(violation), start));
     }
 
     /** Returns the numbers of all scopes, that of the mutant first. */

@@ -1,6 +1,8 @@
 package io.raftlite.mutants;
 
 import io.raftlite.explore.Scopes;
+import io.raftlite.explore.bootstrap.BootstrapExploration;
+import io.raftlite.explore.bootstrap.BootstrapScopes;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
 import io.raftlite.sim.SecondBootstrapScenario;
@@ -22,6 +24,7 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
     static final String SEED = "seed";
     static final String DURABLE_SEED = "durable seed";
     static final String SCOPE = "scope";
+    static final String BOOTSTRAP_SCOPE = "bootstrap scope";
     static final String SCENARIO = "story";
 
     @Override
@@ -33,6 +36,10 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
             }
             if (way.equals(SCENARIO)) {
                 return scenario(number);
+            }
+            if (way.equals(BOOTSTRAP_SCOPE)) {
+                BootstrapExploration.check(BootstrapScopes.usual().get(number.intValue()));
+                return "";
             }
             return explore(Scopes.quick(), number.intValue());
         } catch (RuntimeException violation) {
