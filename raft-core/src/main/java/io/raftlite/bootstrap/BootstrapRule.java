@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  * <p><b>Why {@link Bootstrap#ALL} is safe in a partition.</b> A majority of the founders has stored the first acknowledged command,
  * and a second log needs the votes of an empty majority. So one of its voters has lost its disk since that command. That voter has
  * then asked every founder, so it votes only if none of them has the log any more. Only responses show that a node is empty, never
- * its requests, because a late request may be older than the disk that receives it.
+ * its requests, because a late request may be older than the disk that receives it. A candidate with first entries starts no second log,
+ * so the rule lets it win; {@code MembershipChanger} says what a disk that is lost before it was recorded can do then.
  *
  * <p><b>A sole founder has nobody to ask.</b> It may have begun before the first call of a member, and then halts. But a log that is
  * meant to replace another one must survive an old node that boots once, so it halts only for a cluster that has a leader.
