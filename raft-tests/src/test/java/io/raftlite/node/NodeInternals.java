@@ -1,6 +1,7 @@
 package io.raftlite.node;
 
 import io.raftlite.Status;
+import io.raftlite.bootstrap.Reason;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.cluster.HostedGroups;
 import io.raftlite.node.cluster.ManagedGroups;
@@ -59,6 +60,11 @@ public final class NodeInternals {
     /** Returns the latest status, without reading a clock. */
     public static Status status(RaftNode group) {
         return group.group().engine().monitor().published();
+    }
+
+    /** Returns whether a member reports the condition {@code recovered-elsewhere}, without reading its disk. */
+    public static boolean isRecoveredElsewhere(RaftNode group) {
+        return group.group().engine().bootstrap().decision().reason() == Reason.RECOVERED_CLUSTER;
     }
 
     public static Optional<Throwable> haltCause(RaftNode group) {

@@ -2,16 +2,20 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Member;
+import io.raftlite.NodeId;
 import io.raftlite.Status;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * Checks that wiped founders found no second log within reach of a <em>witness</em>: a member of the first log that has recorded
- * another disk for them. It goes by who could reach whom, not by what a node has noticed.
+ * another disk for them, or that has recovered the cluster. With {@link Bootstrap#ALL}, they found none unless each founder could
+ * respond that it is empty. It goes by who could reach whom, not by what a node has noticed.
  */
 final class FoundingChecker {
     private record Contact(GroupCopy founder, GroupCopy witness) {}
@@ -31,7 +35,7 @@ final class FoundingChecker {
     }
 
     /** Returns how long a node may need to call another: two rounds of an election, and a backoff. */
-    private long callNanos() {
+    long callNanos() {
         return 4 * run.settings().electionTimeout().toNanos() + 2 * SECOND;
     }
 
@@ -42,8 +46,7 @@ final class FoundingChecker {
         for (GroupHistory group : checker.groups()) {
             for (GroupCopy founder : group.isRunTime ? Set.<GroupCopy>of() : group.copies) {
                 group.copies.stream()
-                        .filter(witness -> mustBeTold(founder) && isWitness(witness, founder))
-                        .filter(witness -> calls(witness.status, founder) || isAskedBy(witness, founder))
+                        .filter(witness -> mustBeTold(founder) && tells(witness, founder))
                         .map(witness -> new Contact(founder, witness))
                         .forEach(contact -> contacts.put(contact, contactsNanos.getOrDefault(contact, now)));
             }
@@ -76,29 +79,57 @@ final class FoundingChecker {
         return copy.isFounder && !copy.isRecovered() && status.configurationIndex() == 0;
     }
 
-    /** A survivor that has stored a plan no longer talks to the old cluster. */
-    private boolean isWitness(GroupCopy copy, GroupCopy founder) {
+    private boolean tells(GroupCopy witness, GroupCopy founder) {
+        if (!isMember(witness)) {
+            return false;
+        }
+        if (!knowsOtherDisk(witness, founder.id(), founder.incarnation)) {
+            // A recovery has removed the lost founders, so the survivor has no incarnation of them, and never calls.
+            return witness.isRecovered() && isAskedBy(witness, founder);
+        }
+        boolean needsLeader = founder.isSoleFounder() && replaces(founder, witness);
+        return (calls(witness.status, founder.id()) && (witness.status.isLeader() || !needsLeader))
+                || isAskedBy(witness, founder);
+    }
+
+    /** A log from a backup is meant to replace the old one, unless the old one began with the same flags. */
+    private boolean replaces(GroupCopy founder, GroupCopy witness) {
+        return founder.gotBackup || (run.initialBackup().isPresent() && witness.isRecovered());
+    }
+
+    /** Returns whether a copy leads, and calls a member whose disk is not the one that it has recorded. */
+    boolean callsAsLeader(GroupCopy witness, NodeId wiped) {
+        return isMember(witness)
+                && witness.status.isLeader()
+                && calls(witness.status, wiped)
+                && knowsOtherDisk(witness, wiped, 0);
+    }
+
+    private static boolean knowsOtherDisk(GroupCopy copy, NodeId node, long incarnation) {
         long recorded = copy.status
                 .configuration()
-                .member(founder.id())
+                .member(node)
                 .map(Member::incarnation)
                 .orElse(0L);
+        return recorded != 0 && recorded != incarnation;
+    }
+
+    /** A survivor that has stored a plan no longer talks to the old cluster. */
+    private boolean isMember(GroupCopy copy) {
         return copy.isKept()
                 && copy.runs()
                 && copy.logId != 0
                 && copy.group.isOfFirstLog(copy)
-                && recorded != 0
-                && recorded != founder.incarnation
                 && copy.status.configurationIndex() > 0
                 && !run.recovery().isRecovering()
                 && (copy.isRecovered() || !copy.host.hasRunSince(run.recovery().endedNanos()));
     }
 
-    private static boolean calls(Status status, GroupCopy member) {
+    private static boolean calls(Status status, NodeId member) {
         return status.isLeader()
                 ? !status.asleep()
                 : status.role() == Status.RoleName.PRE_CANDIDATE
-                        && status.configuration().isVoter(member.id());
+                        && status.configuration().isVoter(member);
     }
 
     /**
@@ -113,21 +144,75 @@ final class FoundingChecker {
 
     /** Checks a copy that has become leader, with its status before that. */
     void elected(GroupCopy leader, Status before) {
-        if (leader.group.isRunTime || leader.group.logs.isEmpty() || !isEmpty(leader, before)) {
+        GroupHistory group = leader.group;
+        if (group.isRunTime || !isEmpty(leader, before)) {
             return;
         }
-        // A connection that is reset at the wrong moment makes a member look unreachable.
-        boolean reachesWitness = run.connections().resets() == 0
-                && leader.group.copies.stream()
-                        .anyMatch(witness -> isWitness(witness, leader)
-                                && leader.group.founders.contains(witness.id())
-                                && witness.runsSinceNanos + callNanos()
-                                        < run.eventQueue().now()
-                                && run.reachability().servingNanos(leader.host, witness.host) > callNanos());
+        // A founder with first entries continues an election that was checked.
+        boolean isFirstLeader = before.lastIndex() < before.firstIndex();
+        if (isFirstLeader && waitsForAll(group)) {
+            group.founders.stream()
+                    .filter(other -> !other.equals(leader.id()))
+                    .forEach(other -> requireEmpty(leader, other));
+        }
+        if (group.logs.isEmpty()) {
+            return;
+        }
+        boolean reachesWitness = group.copies.stream()
+                .filter(witness -> isMember(witness) && group.founders.contains(witness.id()))
+                .filter(witness -> isFirstLeader || knowsOtherDisk(witness, leader.id(), leader.incarnation))
+                .anyMatch(witness -> couldAsk(leader, witness));
         checker.require(
                 !told.contains(leader) && !reachesWitness,
-                leader.group,
+                group,
                 "a wiped founder founds a log within reach of a member",
                 leader);
+    }
+
+    /** Returns whether a witness has served a founder for the time of a call, or ever since the founder's process began. */
+    private boolean couldAsk(GroupCopy founder, GroupCopy witness) {
+        long nanos = Math.min(callNanos(), founder.host.uptimeNanos());
+        // A connection that is reset at the wrong moment makes a member look unreachable.
+        return run.connections().resets() == 0
+                && witness.runsSinceNanos + nanos < run.eventQueue().now()
+                && run.reachability().servingNanos(founder.host, witness.host) > nanos;
+    }
+
+    /** A fixed group needs the permit of the catalog, so it is always added to a cluster that has a log, and keeps the majority. */
+    private boolean waitsForAll(GroupHistory group) {
+        return run.settings().bootstrap() == Bootstrap.ALL && group == checker.root();
+    }
+
+    /** Checks that a founder can have told the process of a first leader that it is empty. Nothing excuses that. */
+    private void requireEmpty(GroupCopy leader, NodeId founder) {
+        long now = run.eventQueue().now();
+        long startedNanos = now - leader.host.uptimeNanos();
+        List<GroupCopy> copies = leader.group.copies.stream()
+                .filter(copy -> copy.id().equals(founder))
+                .toList();
+        copies.forEach(copy -> copy.ranUntil(now));
+        Object facts = leader + " without " + founder;
+        SafetyChecker.require(
+                copies.stream()
+                        .noneMatch(
+                                copy -> copy.isKept() && copy.logId != 0 && copy.emptyUntilNanos < now - callNanos()),
+                "founders that wait for all found a log beside the data of one: " + facts);
+        SafetyChecker.require(
+                copies.stream().anyMatch(copy -> copy.emptyUntilNanos >= startedNanos)
+                        && !run.nemesis().areCutSince(leader.id(), founder, startedNanos),
+                "founders that wait for all found a log without the response of one: " + facts);
+    }
+
+    /** Returns why a group may have a second log, whose election has passed these checks. */
+    LifecycleExcuse excuseOfSecondLog(GroupHistory group) {
+        if (group.founders.size() == 1) {
+            return LifecycleExcuse.SOLE_FOUNDER_NOT_CALLED;
+        }
+        if (waitsForAll(group)) {
+            return LifecycleExcuse.ALL_FOUNDERS_EMPTY;
+        }
+        return group == checker.root()
+                ? LifecycleExcuse.FOUNDERS_OUT_OF_REACH
+                : LifecycleExcuse.LATER_GROUP_OUT_OF_REACH;
     }
 }

@@ -62,6 +62,12 @@ final class GroupCopy {
     /** When it has last started. */
     long runsSinceNanos;
 
+    /** When it has last run without a log, if it does not now; negative if it never has. */
+    long emptyUntilNanos = -1;
+
+    /** Whether a readable backup was sent to its log. */
+    boolean gotBackup;
+
     /** Null while it does not run. */
     RaftNode node;
 
@@ -109,6 +115,18 @@ final class GroupCopy {
     /** Returns the id of its log. A copy that has just joined knows none yet, and forwards its writes to the latest log. */
     long latestLogId() {
         return logId != 0 || group.logs.isEmpty() ? logId : group.logs.get(group.logs.size() - 1);
+    }
+
+    /** Returns whether it had a log when it last ran. The no-ops of first leaders are none. */
+    boolean hasLog() {
+        return status.configurationIndex() > 0
+                || status.logId() != 0
+                || status.configuration().recoveries() > 0;
+    }
+
+    /** Records that it has run until now, with its current status. */
+    void ranUntil(long nanos) {
+        emptyUntilNanos = node == null || hasLog() ? emptyUntilNanos : nanos;
     }
 
     boolean runs() {

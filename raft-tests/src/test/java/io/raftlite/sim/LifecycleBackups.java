@@ -92,7 +92,7 @@ final class LifecycleBackups {
             if (operation.compareTo(Operation.RESTORE_INTO_NEW_CLUSTER) >= 0 && hasLostAllDisks) {
                 operation = Operation.RESTORE;
             }
-            if (run.hasFaults() && !run.recovery().hasBegun() && execute(operation)) {
+            if (run.hasFaults() && !run.needsAllDisks() && execute(operation)) {
                 run.count("operation " + operation);
             }
             if (run.hasFaults()) {
@@ -127,7 +127,7 @@ final class LifecycleBackups {
         return backUp(random.oneOf(copies)).isOk();
     }
 
-    private SimHttp.Reply backUp(GroupCopy chosen) {
+    SimHttp.Reply backUp(GroupCopy chosen) {
         SimHttp.Reply reply = send(chosen, "GET", "/api/v1/backup", new byte[0], copy -> {
             Consumer<Summary> check = run.checker().data().reads(copy);
             return response -> {
@@ -306,6 +306,9 @@ final class LifecycleBackups {
 
     private Consumer<SimHttp.Reply> restores(GroupCopy copy, Summary state) {
         run.note(() -> copy + " restores " + state);
+        copy.group.copies.stream()
+                .filter(other -> other.latestLogId() == copy.latestLogId())
+                .forEach(other -> other.gotBackup = true);
         boolean isShorter = copy.status.lastIndex() < state.index();
         LongConsumer outcome = run.checker().data().restores(copy, state);
         return reply -> {

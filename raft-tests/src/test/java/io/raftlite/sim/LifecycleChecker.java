@@ -68,6 +68,10 @@ final class LifecycleChecker {
         return recoveries;
     }
 
+    FoundingChecker founders() {
+        return founders;
+    }
+
     VoterChecker voters() {
         return voters;
     }
@@ -202,6 +206,7 @@ final class LifecycleChecker {
                     copy);
             copy.isDamaged = false;
         }
+        copy.ranUntil(run.eventQueue().now());
         copy.status = status;
         copy.durableIndex = Math.max(copy.durableIndex, status.durableIndex());
         if (status.configurationIndex() > 0 && status.configurationIndex() <= status.durableIndex()) {
@@ -254,11 +259,7 @@ final class LifecycleChecker {
             catalogLogs.put(logId, catalogLogAt(copy.host));
             run.note(() -> copy + " knows log number " + group.logs.size() + ", with the id " + logId);
             require(group.logs.size() == 1 || group.mayHaveSecondLog, group, "a group is founded twice", copy);
-            run.excuse(
-                    group.founders.size() == 1
-                            ? LifecycleExcuse.SOLE_FOUNDER_NOT_CALLED
-                            : LifecycleExcuse.FOUNDERS_OUT_OF_REACH,
-                    group.logs.size() > 1);
+            run.excuse(founders.excuseOfSecondLog(group), group.logs.size() > 1);
         }
     }
 
@@ -306,6 +307,7 @@ final class LifecycleChecker {
     /** Checks a copy that its node has deleted. */
     private void gone(GroupCopy copy) {
         GroupHistory group = copy.group;
+        copy.ranUntil(run.eventQueue().now());
         copy.node = null;
         copy.host.remove(copy);
         if (copy.host.isDamaged() && !isOnDisk(copy)) {

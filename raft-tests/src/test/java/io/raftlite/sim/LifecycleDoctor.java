@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -136,6 +137,9 @@ final class LifecycleDoctor {
                 host.restartIfIncomplete();
             }
         }
+        if (root.logs.isEmpty() && run.settings().bootstrap() == Bootstrap.ALL) {
+            startMissingFounders();
+        }
         Catalog.State catalog = checker.catalogs().latest();
         catalog.groups().values().forEach(this::repairEntry);
         for (NodeId node : deadMembers(root)) {
@@ -157,6 +161,17 @@ final class LifecycleDoctor {
             for (String name : keepsLeftovers ? unlisted(node) : List.<String>of()) {
                 advise("prune " + name + " at " + node);
                 operator.client().prune(name, node);
+            }
+        }
+    }
+
+    /** Follows the advice of the condition {@code founder-missing}. Without a log, there is no leader that could replace a founder. */
+    private void startMissingFounders() {
+        for (String id : run.settings().founderIds()) {
+            LifecycleHost founder = run.host(NodeId.of(id));
+            if (!founder.isInstalled()) {
+                advise("start the founder " + id);
+                founder.install(null, 0);
             }
         }
     }

@@ -35,6 +35,7 @@ class LifecycleFaultsTest {
 
     private static final List<Long> FAILED_ONCE = List.of(
             469L,
+            561L,
             575L,
             582L,
             972L,

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -49,11 +50,15 @@ final class LifecycleHost implements SimMachine {
     /** The node in its {@code --join}; null for a founder. */
     private NodeId contact;
 
+    /** A file in the {@code --restore} of this node alone. It gives another cluster id, so the checker does not follow the node. */
+    private Optional<byte[]> ownBackup = Optional.empty();
+
     private boolean isInstalled;
     private boolean isHeld;
     private boolean hangsMachines;
     private boolean isLost;
     private boolean hasReturned;
+    private boolean mayReturn = true;
     private boolean isOff;
     private boolean isDamaged;
     private long startedNanos;
@@ -165,8 +170,12 @@ final class LifecycleHost implements SimMachine {
 
     /** Returns whether the node has refused to start, and only an operator can change that. */
     boolean isCondemned() {
-        return !refusal.isEmpty()
-                && (isDamaged || volume.tree(MemoryVolume.DATA).stream().anyMatch(file -> file.endsWith("wrong-data")));
+        return !refusal.isEmpty() && (isDamaged || hasWrongData());
+    }
+
+    /** Returns whether the node has marked data on its disk as that of a second log. */
+    boolean hasWrongData() {
+        return volume.tree(MemoryVolume.DATA).stream().anyMatch(file -> file.endsWith("wrong-data"));
     }
 
     /** Returns whether the current process has lacked space or descriptors, or had an error of its disk. */
@@ -198,6 +207,7 @@ final class LifecycleHost implements SimMachine {
      */
     private boolean mayHaveSecondLog() {
         boolean foundsAlone = run.initialBackup().isPresent()
+                || ownBackup.isPresent()
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
         return (contact == null && foundsAlone && hasReplacedDisk())
                 || (run.settings().hasDatabases()
@@ -268,7 +278,10 @@ final class LifecycleHost implements SimMachine {
         isOff = losesPower;
         ending.end();
         volume.endProcess();
-        copies.values().forEach(copy -> copy.node = null);
+        for (GroupCopy copy : copies.values()) {
+            copy.ranUntil(now());
+            copy.node = null;
+        }
         run.sockets().ended(ending, losesPower);
         run.http().ended(ending);
         if (losesPower) {
@@ -288,10 +301,23 @@ final class LifecycleHost implements SimMachine {
         isDamaged = false;
         isLost = false;
         hasReturned = false;
+        mayReturn = true;
+        ownBackup = Optional.empty();
         replaceLostContact();
         refusal = "";
         volume = new MemoryVolume(random.next(), this::syncing);
         startIn(downNanos);
+    }
+
+    /** Replaces the disk with an empty one, and adds {@code --restore} to the flags until the next wipe. */
+    void wipeAndRestore(byte[] backup, long downNanos) {
+        wipe(downNanos);
+        note(() -> "gets --restore");
+        ownBackup = Optional.of(backup);
+    }
+
+    Optional<byte[]> ownBackup() {
+        return ownBackup;
     }
 
     /** Ends the process, and then cuts, empties or deletes a file of its data. Returns whether there was one. */
@@ -343,6 +369,12 @@ final class LifecycleHost implements SimMachine {
         hasReturned = false;
     }
 
+    /** Takes a lost machine away again, and never starts it with this disk. */
+    void loseForGood() {
+        lose();
+        mayReturn = false;
+    }
+
     /** Starts a lost machine that the cluster has not given up yet. */
     void returnAsMember() {
         isLost = false;
@@ -385,6 +417,9 @@ final class LifecycleHost implements SimMachine {
 
     /** Starts a lost machine with its old data, unless another one has its id by now. */
     void returnFromLoss() {
+        if (!mayReturn) {
+            return;
+        }
         GroupCopy own = copy(run.checker().root().name);
         run.count(LifecycleSituation.LOST_NODE_RETURNED, isLost);
         hasReturned = isLost;
@@ -541,7 +576,7 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
-        if (program != null && !isLost) {
+        if (program != null && !isLost && ownBackup.isEmpty()) {
             program.observe();
         }
     }

@@ -45,6 +45,9 @@ final class LifecycleNemesis {
     /** For each direction that is cut, when that ends. */
     private final Map<List<NodeId>, Long> cutUntilNanos = new HashMap<>();
 
+    /** For each direction that is cut, since when it has been without a break. */
+    private final Map<List<NodeId>, Long> cutSinceNanos = new HashMap<>();
+
     private long slowUntilNanos;
 
     /** The ends of the faults that may still last. */
@@ -114,6 +117,13 @@ final class LifecycleNemesis {
     private long roundNanos() {
         Faults baseline = run.settings().baseline();
         return baseline.maxDelay().plus(baseline.maxFlush()).toNanos();
+    }
+
+    /** Returns whether no request between two nodes can have had a response since a time. */
+    boolean areCutSince(NodeId one, NodeId other, long nanos) {
+        return run.hasFaults()
+                && Stream.of(List.of(one, other), List.of(other, one))
+                        .anyMatch(direction -> cutSinceNanos.getOrDefault(direction, Long.MAX_VALUE) < nanos);
     }
 
     boolean isNetworkSlow() {
@@ -223,6 +233,7 @@ final class LifecycleNemesis {
     private void shift(GroupCopy copy, long nanos) {
         List<LifecycleHost> holders = holders(copy);
         cutUntilNanos.clear();
+        cutSinceNanos.clear();
         run.network().heal();
         // Three election timeouts at least, so that the others can elect a leader.
         long awayNanos = nanos + 3 * run.settings().electionTimeout().toNanos();
@@ -265,10 +276,12 @@ final class LifecycleNemesis {
 
     private void cut(NodeId from, NodeId to, long nanos) {
         cutUntilNanos.merge(List.of(from, to), now() + nanos, Math::max);
+        cutSinceNanos.putIfAbsent(List.of(from, to), now());
         run.network().cut(from, to);
         run.reachability().disturb(from, to, nanos);
         undo(nanos, () -> {
             if (cutUntilNanos.remove(List.of(from, to), now())) {
+                cutSinceNanos.remove(List.of(from, to));
                 run.network().heal(from, to);
             }
         });

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import static io.raftlite.sim.LifecycleSettings.SECOND;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.node.catalog.Catalog;
@@ -65,7 +66,10 @@ final class LifecycleOperator {
     void start() {
         LifecycleSettings settings = run.settings();
         run.eventQueue().in(random.between(0, settings.operationPauseNanos() * settings.operators()), () -> {
-            if (run.hasFaults() && checker.root() != null && !run.recovery().isRecovering()) {
+            if (run.hasFaults()
+                    && checker.root() != null
+                    && !run.recovery().isRecovering()
+                    && !run.founders().isRestoring()) {
                 String name = random.oneOf(settings.names());
                 Operation operation = random.oneOf(settings.operations());
                 boolean lacksGroup =
@@ -220,7 +224,8 @@ final class LifecycleOperator {
     Optional<NodeId> addNode() {
         return run.hosts().stream()
                 .filter(host -> !host.isInstalled() && !checker.nodes().contains(host.id()))
-                .filter(host -> !run.recovery().isRecovering())
+                .filter(host ->
+                        !run.recovery().isRecovering() && !run.founders().isRestoring())
                 .findFirst()
                 .filter(this::addNode)
                 .map(LifecycleHost::id);
@@ -323,6 +328,9 @@ final class LifecycleOperator {
         run.count(
                 LifecycleSituation.FOUNDERS_WIPED_AFTER_A_RECOVERY,
                 run.recovery().hasEnded());
+        run.count(
+                LifecycleSituation.FOUNDERS_WIPED_WITH_BOOTSTRAP_ALL,
+                quorum > 1 && run.settings().bootstrap() == Bootstrap.ALL);
         founders.forEach(node -> wipeNow(run.host(node)));
         run.threads().sleep(random.between(0, 40 * SECOND));
         long nanos = random.between(5 * SECOND, 25 * SECOND);
@@ -360,7 +368,7 @@ final class LifecycleOperator {
 
     /** Mostly keeps a majority of each group, because only a recovery could follow. */
     private boolean mayWipe(LifecycleHost host) {
-        if (run.recovery().hasBegun()) {
+        if (run.needsAllDisks()) {
             return false;
         }
         return (run.hasFaults() && run.settings().isReckless())

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -93,13 +94,15 @@ final class LifecycleProgram {
         NodeConfig.Builder builder = host.contact() == null
                 ? NodeConfig.builder("raft", id, founders)
                 : NodeConfig.joining(id, SimSockets.address(host.id()), SimSockets.address(host.contact()));
-        if (host.contact() == null && run.initialBackup().isPresent()) {
-            builder.restore(store(run.initialBackup().get()));
+        Optional<byte[]> backup = host.ownBackup().or(run::initialBackup);
+        if (host.contact() == null && backup.isPresent()) {
+            builder.restore(store(backup.get()));
         }
         if (settings.hasStandby() && id.equals(LifecycleSettings.STANDBY)) {
             builder.standby();
         }
         return builder.data(MemoryVolume.DATA)
+                .bootstrap(settings.bootstrap())
                 .zone(run.placement().zone(host.id()))
                 .electionTimeout(settings.electionTimeout())
                 .heartbeat(settings.electionTimeout().dividedBy(3))
@@ -170,6 +173,14 @@ final class LifecycleProgram {
 
     boolean isClosing() {
         return isClosing;
+    }
+
+    /** Returns whether this process leads a group, also one that the checker does not follow. */
+    boolean leads() {
+        return groups.values().stream()
+                .map(RunningGroup::node)
+                .anyMatch(
+                        node -> !node.isStopping() && NodeInternals.status(node).isLeader());
     }
 
     /** Returns the catalog as far as this process has applied it; null if it has none. */

@@ -41,6 +41,7 @@ final class LifecycleRecovery {
     private final LifecycleChecker checker;
     private final LifecycleWorkload workload;
     private final Lots random;
+    private final Lots rivals;
     private final List<NodeId> survivors = new ArrayList<>();
     private final Set<String> calledLost = new TreeSet<>();
 
@@ -58,11 +59,12 @@ final class LifecycleRecovery {
     private boolean hasBegun;
     private boolean isRecovering;
 
-    LifecycleRecovery(LifecycleRun run, LifecycleWorkload workload, Lots random) {
+    LifecycleRecovery(LifecycleRun run, LifecycleWorkload workload, Lots random, Lots rivals) {
         this.run = run;
         this.checker = run.checker();
         this.workload = workload;
         this.random = random;
+        this.rivals = rivals;
     }
 
     /** Returns whether the survivors are chosen, and not all groups have taken a write after the recovery. */
@@ -116,6 +118,8 @@ final class LifecycleRecovery {
             if (operation == Operation.RECOVER) {
                 if (random.happens(0.6)) {
                     returnBeforeRestart();
+                } else if (rivals.happens(0.8)) {
+                    recoverLostNodeToo();
                 }
                 recoverOnline();
             } else {
@@ -233,14 +237,50 @@ final class LifecycleRecovery {
         run.threads().sleep(random.between(0, 5 * SECOND));
     }
 
-    /** Has a plan stored, and brings some or all lost nodes back before a survivor has applied it. Some survivors restart then. */
-    private void returnBeforeRestart() {
+    /** Returns whether all survivors have stored a plan that recovers a group. */
+    private boolean storePlan() {
         boolean isComplete = false;
         for (int tries = 0; tries < 4 && !isComplete; tries++) {
             run.threads().sleep(random.between(0, 2 * SECOND));
             isComplete = requestRecovery();
         }
-        boolean isStored = isComplete && !planned.isEmpty();
+        return isComplete && !planned.isEmpty();
+    }
+
+    /**
+     * Has a plan stored, and then recovers a lost node by itself, as an operator at another site may. The survivors restart beside it.
+     * Then the operator gives its data up, as the condition {@code recovery-held} advises.
+     */
+    private void recoverLostNodeToo() {
+        GroupHistory root = checker.root();
+        List<LifecycleHost> candidates = justLost.stream()
+                .filter(host -> !host.isDamaged() && root.committed.isVoter(host.id()))
+                .filter(host -> host.copy(root.name) != null && host.copy(root.name).committedIndex > 0)
+                .toList();
+        if (candidates.isEmpty()
+                || !storePlan()
+                || !planned.containsKey(root.name)
+                || survivors.stream().anyMatch(this::mayHaveApplied)) {
+            return;
+        }
+        LifecycleHost rival = rivals.oneOf(candidates);
+        if (runCommand(rival, rival.id().value())) {
+            rival.returnFromLoss();
+            checker.recoveries().recoveredAlone(rival);
+            for (LifecycleHost host : shuffledSurvivors()) {
+                restart(host);
+                GroupCopy own = host.copy(root.name);
+                run.count(
+                        LifecycleSituation.PLAN_HELD_BY_A_RECOVERED_NODE, own != null && own.runs() && own.isCurrent());
+            }
+            checker.recoveries().recoveredAlone(null);
+        }
+        rival.loseForGood();
+    }
+
+    /** Has a plan stored, and brings some or all lost nodes back before a survivor has applied it. Some survivors restart then. */
+    private void returnBeforeRestart() {
+        boolean isStored = storePlan();
         boolean areAllBack = random.happens(0.5);
         List<LifecycleHost> back = justLost.stream()
                 .filter(host -> !host.isDamaged() && (areAllBack || random.happens(0.6)))

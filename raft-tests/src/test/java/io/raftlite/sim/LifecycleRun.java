@@ -50,6 +50,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleWorkload workload;
     private final LifecycleBackups backups;
     private final LifecycleRecovery recovery;
+    private final LifecycleFounders founders;
     private final LifecyclePlacement placement;
     private final OperatorMachine operatorMachine;
     private final Lots random;
@@ -68,7 +69,8 @@ final class LifecycleRun implements SimWorld {
         this.stalls = new Lots(seed, "stalls");
         this.workload = new LifecycleWorkload(this, random);
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
-        this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"));
+        this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"), new Lots(seed, "lost nodes"));
+        this.founders = new LifecycleFounders(this, new Lots(seed, "founders"));
         this.operatorMachine = new OperatorMachine(this, new Lots(seed, "admin"));
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
         for (String id : LifecycleSettings.IDS) {
@@ -94,6 +96,7 @@ final class LifecycleRun implements SimWorld {
                 })
                 .filter(cause -> !(cause instanceof ClusterSplit));
         counts.put("runs", 1L);
+        counts.put("runs with " + settings.bootstrap(), 1L);
         counts.put("events", eventQueue.executed());
         counts.put("blocked tasks", threads.blocks());
         counts.put("simulated seconds", eventQueue.now() / SECOND);
@@ -155,6 +158,9 @@ final class LifecycleRun implements SimWorld {
 
     private void runDisasters() {
         DisasterSettings disasters = settings.disasters();
+        hasDisaster = true;
+        founders.executeEarly();
+        hasDisaster = false;
         double share = disasters.recoveryAfter();
         threads.await(() -> eventQueue.executed() > share * MAX_FAULT_EVENTS, (long) (share * settings.faultsNanos()));
         hasDisaster = hasFaults;
@@ -162,6 +168,9 @@ final class LifecycleRun implements SimWorld {
         if (disasters.recovery().isPresent() && disasters.hasSecondRecovery()) {
             threads.await(() -> !hasFaults, random.between(0, 15 * SECOND));
             recovery.execute(random.oneOf(List.of(LifecycleRecovery.Operation.values())));
+        }
+        if (hasDisaster) {
+            founders.execute();
         }
         if (hasDisaster && disasters.wipesFounders()) {
             operator.wipeFounders();
@@ -195,6 +204,7 @@ final class LifecycleRun implements SimWorld {
         if (checker.root() != null && random.happens(0.25)) {
             checkLivenessWithout(host(random.oneOf(checker.nodes())));
         }
+        founders.joinRecoveredCluster();
         LifecycleDoctor doctor = new LifecycleDoctor(this);
         if (doctor.awaitRest()) {
             count(LifecycleSituation.CLUSTER_AT_REST, true);
@@ -262,7 +272,7 @@ final class LifecycleRun implements SimWorld {
     /** Counts an excuse once in a run if it applies, and returns whether it does. */
     boolean excuse(LifecycleExcuse excuse, boolean applies) {
         if (applies) {
-            counts.put("excuse " + excuse, 1L);
+            counts.put("excuse " + excuse + " with " + settings.bootstrap(), 1L);
         }
         return applies;
     }
@@ -339,6 +349,15 @@ final class LifecycleRun implements SimWorld {
 
     LifecycleRecovery recovery() {
         return recovery;
+    }
+
+    LifecycleFounders founders() {
+        return founders;
+    }
+
+    /** Returns whether a disaster has chosen the nodes that keep their data, so that no operator may wipe one. */
+    boolean needsAllDisks() {
+        return recovery.hasBegun() || founders.isRestoring();
     }
 
     LifecyclePlacement placement() {

@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.sim.LifecycleNemesis.Fault;
 import io.raftlite.sim.LifecycleOperator.Operation;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  */
 record LifecycleSettings(
         int founders,
+        Bootstrap bootstrap,
         int joiners,
         boolean hasStandby,
         boolean isPlain,
@@ -94,6 +96,7 @@ record LifecycleSettings(
         }
         return new LifecycleSettings(
                 founders,
+                new Lots(seed, "bootstrap").happens(0.4) ? Bootstrap.ALL : Bootstrap.MAJORITY,
                 nodes - founders,
                 new Lots(seed, "standby").happens(0.2),
                 isPlain,

@@ -40,6 +40,9 @@ final class RecoveryChecker {
     /** Whether an operator was told that a later plan has replaced the overtaken one. */
     private boolean isReplaced;
 
+    /** The lost node that runs a recovered cluster of its own; null if none does. */
+    private LifecycleHost recoveredAlone;
+
     /** The catalog as far as the survivors know it; null before the loss. */
     private Catalog.State known;
 
@@ -146,9 +149,9 @@ final class RecoveryChecker {
             boolean couldAsk = copy.durableIndex > 0
                     && !rival.host.hasDiskFault()
                     && !copy.host.hasDiskFault()
-                    && survivingMembers(copy.group).contains(rival)
+                    && rival.logId != 0
                     && hasMoreThanId(rival)
-                    && copy.status.configuration().contains(rival.id())
+                    && knowsAddress(copy, rival.id())
                     && rival.runs()
                     && run.eventQueue().now() - rival.runsSinceNanos > nanos
                     && run.reachability().servingNanos(copy.host, rival.host) > nanos
@@ -158,6 +161,30 @@ final class RecoveryChecker {
         if (!rivals.isEmpty()) {
             run.endAfterSplit();
         }
+    }
+
+    /** A copy knows its members, and the founders in its flags, also those that were removed. */
+    private boolean knowsAddress(GroupCopy copy, NodeId node) {
+        return copy.status.configuration().contains(node)
+                || (copy.host.contact() == null && run.settings().founderIds().contains(node.value()));
+    }
+
+    /** Records that a lost node runs a recovered cluster of its own; null if it is stopped again. */
+    void recoveredAlone(LifecycleHost lost) {
+        recoveredAlone = lost;
+    }
+
+    private void requireNoRecoveredRival(GroupCopy copy) {
+        LifecycleHost rival = recoveredAlone;
+        boolean couldAsk = rival != null
+                && copy.group == checker.root()
+                && copy.durableIndex > 0
+                && !rival.hasDiskFault()
+                && !copy.host.hasDiskFault()
+                && knowsAddress(copy, rival.id())
+                && run.reachability().servingNanos(copy.host, rival) > copy.host.uptimeNanos();
+        checker.require(
+                !couldAsk, copy.group, "a survivor applies its plan beside a lost node that was recovered", copy);
     }
 
     private static boolean isSound(GroupHistory group) {
@@ -232,6 +259,7 @@ final class RecoveryChecker {
             if (overtaken.contains(cluster)) {
                 appliesOvertaken(before);
             }
+            requireNoRecoveredRival(before);
             isolated.remove(before);
             noteKept(before);
             recovered.put(cluster, before.group);
