@@ -108,9 +108,9 @@ final class EngineMutants {
                         "incarnations"),
                 inEngine(
                         "empty nodes found a group beside its data",
-                        "http/peer/BootstrapGuard.java",
-                        "return !withData.isEmpty();",
-                        "return false;",
+                        "bootstrap/BootstrapGuard.java",
+                        "return decision.action() == Reason.Action.BOOTSTRAP ||",
+                        "return !awaitsResponses() ||",
                         "one log"),
                 inEngine(
                         "the start of a split frame is lost",

@@ -11,8 +11,8 @@ final class LifecycleMutants {
 
     /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
     private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
-            Map.entry("a wiped founder ignores the calls of its members", 10L),
-            Map.entry("a wiped sole founder keeps its second cluster", 663L),
+            Map.entry("a wiped founder ignores the calls of its members", 143L),
+            Map.entry("a wiped sole founder keeps its second cluster", 181L),
             Map.entry("a late founder founds its group again with a joiner's vote", 138L),
             Map.entry("a delete ignores the id of its target", 50L),
             Map.entry("a create ignores later deletes", 55L),
@@ -20,11 +20,12 @@ final class LifecycleMutants {
             Map.entry("a removed node keeps its deleted groups", 6L),
             Map.entry("a name is used again while its deleted group may serve", 76L),
             Map.entry("a report brings a deleted group back", 14L),
-            Map.entry("a stored plan does not isolate its survivor", 16L),
+            Map.entry("a stored plan does not isolate its survivor", 15L),
+            Map.entry("a survivor does not ask the lost nodes again", 15L),
             Map.entry("a majority of the survivors elects the first leader", 395L),
             Map.entry("a recovery ignores a move that only the catalog knows", 193L),
             Map.entry("wiped founders of several voters go on", 129L),
-            Map.entry("a wiped founder takes its recovered cluster for another one", 183L),
+            Map.entry("a wiped founder takes its recovered cluster for another one", 261L),
             Map.entry("a log file that was cut passes for a crash", 108L),
             Map.entry("a missing last log file passes for a shorter log", 247L),
             Map.entry("a log from a backup forgets its keys", 579L),
@@ -42,15 +43,21 @@ final class LifecycleMutants {
         return List.of(
                 of(
                         "a wiped founder ignores the calls of its members",
-                        "node/engine/Engine.java",
-                        "transport.onCalledWiped(founding::calledWiped);",
+                        "node/engine/EngineBootstrap.java",
+                        "loop.execute(() -> member.onCall(caller, evidence));",
                         "",
                         "one log"),
                 of(
                         "a wiped sole founder keeps its second cluster",
-                        "node/engine/FoundingGuard.java",
-                        "if (Founders.hasFoundedAlone(status, birth.initial(), incarnation)) {",
-                        "if (status == null) {",
+                        "bootstrap/BootstrapRule.java",
+                        "case ALONE -> rule.ofLogBegunAlone();",
+                        "case ALONE -> Decision.of(Reason.MEMBER);",
+                        "one log"),
+                of(
+                        "a node that must wait for all founders takes a majority",
+                        "node/host/NodeHost.java",
+                        ": config.settings().bootstrap();",
+                        ": Bootstrap.MAJORITY;",
                         "one log"),
                 of(
                         "a delete ignores the id of its target",
@@ -150,27 +157,27 @@ final class LifecycleMutants {
                         "an acknowledged command has its effect"),
                 of(
                         "wiped founders of several voters go on",
-                        "node/engine/FoundingGuard.java",
-                        "isWiped = true;",
+                        "bootstrap/MemberBootstrap.java",
+                        "markWiped(now);",
                         "",
                         "one log"),
                 of(
                         "a wiped founder takes its recovered cluster for another one",
-                        "node/engine/Engine.java",
+                        "node/engine/EngineBootstrap.java",
                         "transport.clusterName(birth.clusterName());",
                         "",
                         "one log"),
                 of(
                         "a stored plan does not isolate its survivor",
                         "node/recovery/NodeRecovery.java",
-                        "group.engine().transport().close();",
+                        "group.engine().transport().cutOff();",
                         "",
                         "a plan stays true"),
                 of(
                         "a survivor does not ask the lost nodes again",
                         "node/recovery/PlanApplier.java",
-                        "if (!returned.isEmpty()) {",
-                        "if (returned == null) {",
+                        "if (decision.action() == Reason.Action.WAIT) {",
+                        "if (decision == null) {",
                         "a plan stays true"),
                 of(
                         "a second plan keeps the orders of the first",
