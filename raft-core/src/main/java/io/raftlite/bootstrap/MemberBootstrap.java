@@ -31,17 +31,28 @@ public final class MemberBootstrap {
         /** Makes the transport ask the other founders what they have; must not block. */
         void ask();
 
+        BootstrapGuard.Timeouts timeouts();
+
+        /** Returns whether a founder must wait for {@link MemberBootstrap#permit}. */
+        boolean needsPermit();
+
+        /** Returns the cause with which the member halts. Its message says what to do. */
+        RuntimeException cause(Decision decision, Evidence witness);
+
+        /** Returns what an operator does about a reason to wait. */
+        String advice(Reason reason);
+    }
+
+    /** What the decisions change beside the replica. */
+    public interface Effects {
         /** Queues a message that was held back for the replica again. */
         void release(Message message);
 
         /** Records durably that the cluster had a log before this disk was created. That happens once, so it may wait for the disk. */
         void markWiped(String reason) throws IOException;
 
-        /** Makes all later starts with this data fail, and returns the cause with which the member halts. */
-        RuntimeException condemn(Decision decision, Evidence witness);
-
-        /** Returns what an operator does about a reason to wait. */
-        String advice(Reason reason);
+        /** Makes all later starts with this data fail. */
+        void condemn(String reason);
     }
 
     /**
@@ -49,18 +60,13 @@ public final class MemberBootstrap {
      *
      * @param initial the founders; empty for a member that has joined
      */
-    public record Settings(
-            RaftConfig config,
-            Configuration initial,
-            BootstrapGuard.Timeouts timeouts,
-            boolean isWiped,
-            boolean isPermitted,
-            LogLimit lines) {}
+    public record Settings(RaftConfig config, Configuration initial, boolean isWiped, LogLimit lines) {}
 
     private static final Logger logger = LoggerFactory.getLogger(MemberBootstrap.class);
 
     private final Settings settings;
     private final Host host;
+    private final Effects effects;
     private final Replica replica;
     private final Clock clock;
     private final BootstrapGuard guard;
@@ -77,12 +83,13 @@ public final class MemberBootstrap {
     private long decidedNanos;
 
     /** Tells a new replica what it may do; call it before the first step. */
-    public MemberBootstrap(Settings settings, Host host, Replica replica, Clock clock) {
+    public MemberBootstrap(Settings settings, Host host, Effects effects, Replica replica, Clock clock) {
+        this.effects = effects;
         this.settings = settings;
         this.host = host;
         this.replica = replica;
         this.clock = clock;
-        this.guard = new BootstrapGuard(settings.timeouts, clock, host::release, host::ask);
+        this.guard = new BootstrapGuard(host.timeouts(), clock, effects::release, host::ask);
         this.otherFounders = settings.initial.voters().stream()
                 .filter(founder -> !founder.equals(settings.config.self()))
                 .toList();
@@ -90,7 +97,7 @@ public final class MemberBootstrap {
         // The first election asks by itself, so its evidence is fresh.
         this.nextAskNanos = clock.nanoTime() + 2 * timeoutNanos;
         this.isWiped = settings.isWiped;
-        this.isPermitted = settings.isPermitted;
+        this.isPermitted = !host.needsPermit();
         if (isWiped) {
             replica.markWiped();
         }
@@ -146,8 +153,11 @@ public final class MemberBootstrap {
     private void execute() {
         Decision now = guard.decision();
         if (now.action() == Reason.Action.HALT) {
-            throw host.condemn(
-                    now, Objects.requireNonNull(guard.evidence().get(now.nodes().get(0))));
+            Evidence witness =
+                    Objects.requireNonNull(guard.evidence().get(now.nodes().get(0)));
+            RuntimeException cause = host.cause(now, witness);
+            effects.condemn(String.valueOf(cause.getMessage()));
+            throw cause;
         }
         if (now.marksWiped() && !isWiped) {
             markWiped(now);
@@ -159,7 +169,7 @@ public final class MemberBootstrap {
         isWiped = true;
         replica.markWiped();
         try {
-            host.markWiped(cause.describe() + ", so it bootstraps no cluster");
+            effects.markWiped(cause.describe() + ", so it bootstraps no cluster");
         } catch (IOException failure) {
             logger.warn("{} [DISK] may bootstrap a cluster again after a restart", name(), failure);
         }

@@ -17,14 +17,11 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.bootstrap.Reason;
-import io.raftlite.replica.LogLimit;
-import io.raftlite.replica.Replica;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the evidence for the bootstrap rule from messages alone, because a {@link Transport} reports no refusals. The pre-votes of a
@@ -41,61 +38,54 @@ import org.slf4j.LoggerFactory;
  */
 final class DriverBootstrap implements MemberBootstrap.Host {
 
-    private static final Logger logger = LoggerFactory.getLogger(DriverBootstrap.class);
-
     /** The silence after which a member counts as unreachable. */
     private static final int ELECTION_TIMEOUTS = 10;
 
     private final RaftConfig config;
     private final Configuration initial;
     private final Bootstrap policy;
-    private final MemberStorage storage;
     private final Transport transport;
-    private final ReplicaLoop loop;
     private final Clock clock;
-    private final long recoveryIndex;
+    private final Duration silence;
     private final long unreachableFromNanos;
-    private final MemberBootstrap bootstrap;
 
     /** The last incarnation that was heard of each empty founder. */
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
 
-    private Status status;
+    private @Nullable MemberAssembly member;
+    private @Nullable Status published;
     private boolean hasAsked;
-    private boolean hasLoggedOldMember;
     private long nextAnnouncementNanos;
 
-    DriverBootstrap(
-            RaftConfig config,
-            Configuration initial,
-            Bootstrap policy,
-            MemberStorage storage,
-            Transport transport,
-            ScheduledLoop loop,
-            Replica replica) {
+    DriverBootstrap(RaftConfig config, Configuration initial, Bootstrap policy, Transport transport, Clock clock) {
         this.config = config;
         this.initial = initial;
         this.policy = policy;
-        this.storage = storage;
         this.transport = transport;
-        this.loop = loop;
-        this.clock = loop.clock();
-        this.recoveryIndex = storage.recoveryIndex();
-        this.status = replica.status();
-        Duration silence = config.electionTimeout().multipliedBy(ELECTION_TIMEOUTS);
+        this.clock = clock;
+        this.silence = config.electionTimeout().multipliedBy(ELECTION_TIMEOUTS);
         this.unreachableFromNanos = clock.nanoTime() + silence.toNanos();
-        MemberBootstrap.Settings settings = new MemberBootstrap.Settings(
-                config, initial, new BootstrapGuard.Timeouts(silence, silence), storage.isWiped(), true, LogLimit.NONE);
-        this.bootstrap = new MemberBootstrap(settings, this, replica, clock);
+    }
+
+    void start(MemberAssembly assembly) {
+        member = assembly;
+        published = assembly.replica().status();
+    }
+
+    private MemberBootstrap bootstrap() {
+        return Objects.requireNonNull(member).bootstrap();
+    }
+
+    private Status status() {
+        return Objects.requireNonNull(published);
     }
 
     /** Takes the status after a step, and sends the announcements that are due. There are two steps in each election timeout at least. */
     void follow(Status now) {
-        status = now;
-        bootstrap.follow(now);
+        published = now;
         if (!hasAsked && isEmptyFounder()) {
             hasAsked = true;
-            bootstrap.ask();
+            bootstrap().ask();
         }
         if (now.logId() != 0 && !now.isLeader() && clock.nanoTime() >= nextAnnouncementNanos) {
             nextAnnouncementNanos = clock.nanoTime() + config.electionTimeout().toNanos() / 2;
@@ -104,12 +94,12 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     }
 
     private boolean isEmptyFounder() {
-        return !config.joined() && LocalState.Stage.isUnfounded(status);
+        return !config.joined() && LocalState.Stage.isUnfounded(status());
     }
 
     @Override
     public void ask() {
-        status.configuration().voters().stream()
+        status().configuration().voters().stream()
                 .filter(voter -> !voter.equals(config.self()))
                 .forEach(this::announceTo);
     }
@@ -117,21 +107,26 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private void announceTo(NodeId peer) {
         long session = incarnations.getOrDefault(peer, 0L);
         Envelope envelope = new Envelope(config.cluster(), config.self(), peer, config.incarnation(), session, 0)
-                .with(Handshake.of(status, config.incarnation(), peer));
+                .with(Handshake.of(status(), config.incarnation(), peer));
         transport.send(new Message.PreVoteRequest(envelope, 0, EntryId.ZERO));
     }
 
-    /** Returns whether a message may reach the replica. Throws the cause if the member must halt. */
-    boolean passes(Message message) {
+    /** Responds to a refused request with an announcement, so that its sender notices the refusal too. */
+    void explainRefusal(Message message) {
+        NodeId sender = message.envelope().from();
+        if (message.isRequest() && !isAnnouncement(message) && !sender.equals(config.self())) {
+            announceTo(sender);
+        }
+    }
+
+    private static boolean isAnnouncement(Message message) {
+        return message instanceof Message.PreVoteRequest && message.term() == 0;
+    }
+
+    /** Takes what a message of this cluster shows, and returns whether it is one for the replica. Throws the cause if the member must halt. */
+    boolean gather(Message message) {
         Envelope envelope = message.envelope();
-        if (!envelope.cluster().equals(config.cluster()) || !envelope.to().equals(config.self())) {
-            // The replica says why it drops the message.
-            return true;
-        }
         Handshake sender = envelope.handshake().orElse(null);
-        if (sender != null && isOfLogBeforeRecovery(envelope.from(), sender)) {
-            return false;
-        }
         boolean isOfLeader = message instanceof Message.Heartbeat || message instanceof Message.AppendRequest;
         if (isOfLeader) {
             nextAnnouncementNanos = clock.nanoTime() + config.electionTimeout().toNanos();
@@ -141,33 +136,14 @@ final class DriverBootstrap implements MemberBootstrap.Host {
         } else if (showsEmptyLog(message)) {
             onEmptyLog(message);
         }
-        boolean isAnnouncement = message instanceof Message.PreVoteRequest && message.term() == 0;
-        return !isAnnouncement && bootstrap.passes(message);
-    }
-
-    /**
-     * A node refuses the old members by its new cluster id. A driver keeps its id, because a new member has only the list of founders
-     * to derive it from. So it goes by the jump: a survivor has no configuration entry before the first leader, and that leader's is
-     * behind the jump.
-     */
-    private boolean isOfLogBeforeRecovery(NodeId peer, Handshake sender) {
-        boolean isOld = sender.configurationIndex() > 0 && sender.configurationIndex() < recoveryIndex;
-        if (isOld && !hasLoggedOldMember) {
-            hasLoggedOldMember = true;
-            logger.warn(
-                    "{} [MEMBER] refuses {}, which has the log from before the recovery; stop it, and start it with"
-                            + " join() and an empty storage; this is logged once",
-                    config.name(),
-                    peer);
-        }
-        return isOld;
+        return !isAnnouncement(message);
     }
 
     private void onLog(NodeId peer, Handshake sender, boolean isOfLeader) {
         boolean knowsOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != config.incarnation();
         if (knowsOtherDisk || isEmptyFounder()) {
-            Handshake own = Handshake.of(status, config.incarnation(), peer);
-            bootstrap.onCall(peer, Evidence.ofCaller(own, sender, true, isOfLeader));
+            Handshake own = Handshake.of(status(), config.incarnation(), peer);
+            bootstrap().onCall(peer, Evidence.ofCaller(own, sender, true, isOfLeader));
         }
     }
 
@@ -175,14 +151,16 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     private boolean showsEmptyLog(Message message) {
         return message instanceof Message.PreVoteRequest request
                 ? request.lastLog().index() == 0
-                : message instanceof Message.PreVoteResponse response && response.granted() && status.lastIndex() == 0;
+                : message instanceof Message.PreVoteResponse response
+                        && response.granted()
+                        && status().lastIndex() == 0;
     }
 
     private void onEmptyLog(Message message) {
         Envelope envelope = message.envelope();
         NodeId peer = envelope.from();
         if (!isEmptyFounder()) {
-            if (message.isRequest() && Evidence.showsLog(Handshake.of(status, config.incarnation(), peer))) {
+            if (message.isRequest() && Evidence.showsLog(Handshake.of(status(), config.incarnation(), peer))) {
                 announceTo(peer);
             }
             return;
@@ -193,9 +171,9 @@ final class DriverBootstrap implements MemberBootstrap.Host {
         Long before = incarnations.put(peer, envelope.incarnation());
         boolean isNew = before == null || before != envelope.incarnation();
         if (envelope.session() == config.incarnation()) {
-            bootstrap.onResponse(peer, Evidence.EMPTY);
+            bootstrap().onResponse(peer, Evidence.EMPTY);
         } else if (isNew) {
-            bootstrap.onResponse(peer, Evidence.STARTING);
+            bootstrap().onResponse(peer, Evidence.STARTING);
         }
         if (isNew) {
             announceTo(peer);
@@ -205,12 +183,12 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     /** Takes what a transport has learned. A founder that is not up yet gets the same time as with any other transport. */
     void onResponse(NodeId founder, Evidence evidence) {
         if (!evidence.isUnknown() || clock.nanoTime() >= unreachableFromNanos) {
-            bootstrap.onResponse(founder, evidence);
+            bootstrap().onResponse(founder, evidence);
         }
     }
 
     void onCall(NodeId caller, Evidence evidence) {
-        bootstrap.onCall(caller, evidence);
+        bootstrap().onCall(caller, evidence);
     }
 
     @Override
@@ -224,20 +202,19 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     }
 
     @Override
-    public void release(Message message) {
-        loop.receive(message);
+    public BootstrapGuard.Timeouts timeouts() {
+        return new BootstrapGuard.Timeouts(silence, silence);
     }
 
     @Override
-    public void markWiped(String reason) throws IOException {
-        storage.markWiped(reason);
+    public boolean needsPermit() {
+        return false;
     }
 
     @Override
-    public RuntimeException condemn(Decision decision, Evidence witness) {
-        String reason = decision.describe() + ", so it has bootstrapped a second cluster; " + advice(Reason.WIPED);
-        storage.condemn(reason);
-        return new IllegalStateException(reason);
+    public RuntimeException cause(Decision decision, Evidence witness) {
+        return new IllegalStateException(
+                decision.describe() + ", so it has bootstrapped a second cluster; " + advice(Reason.WIPED));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
@@ -54,6 +55,16 @@ public interface MemberStorage extends Closeable {
 
     /** Tells the new replica which indexes lost entries may have had, so that it gives them to no other command. */
     default void skipLostEntries(Replica replica) {}
+
+    /** Returns what verifies the files while the member runs. */
+    default FileChecks checks() {
+        return FileChecks.NONE;
+    }
+
+    /** Returns the storage of a member in memory, whose incarnation follows from a random number. For this library only. */
+    static MemberStorage inMemory(long random, Configuration initial, MemoryStorage log) {
+        return new MemoryMember(random, initial, log);
+    }
 
     /** Returns whether {@link #markWiped} was ever called for this data. */
     boolean isWiped();

@@ -12,7 +12,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 
 /** The storage of a member in memory. Each start is a new disk, so there is nothing to remember for the next one. */
@@ -25,10 +24,10 @@ final class MemoryMember implements MemberStorage {
     private final Configuration initial;
     private final MemoryStorage log;
 
-    MemoryMember(long random, Configuration initial, Executor saver) {
+    MemoryMember(long random, Configuration initial, MemoryStorage log) {
         this.incarnation = 1 + Math.floorMod(random, Member.NO_DISK - 1);
         this.initial = initial;
-        this.log = new MemoryStorage(saver);
+        this.log = log;
     }
 
     @Override

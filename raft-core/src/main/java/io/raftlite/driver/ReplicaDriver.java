@@ -16,6 +16,8 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
+import io.raftlite.replica.DeferredCompletion;
+import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
@@ -27,7 +29,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -35,13 +36,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One member of a cluster, on a program's own scheduler, network and disk. It starts no thread, and does no I/O itself. With a
@@ -58,7 +58,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the leader takes commands; any other member fails them with {@link RaftException.NotLeader}, which names the leader. Every
  * member serves reads. A request ends with a result or a {@link RaftException} within {@link RaftConfig#requestTimeout}.
- * Callbacks of futures run on the scheduler. Each one that blocks takes a thread from the protocol.
+ *
+ * <p>Callbacks of futures run on the scheduler, or on a thread that waits for their future. They may block, also on another future of
+ * the member: they get two threads at most, so the protocol and the timeouts keep running.
  */
 public final class ReplicaDriver {
 
@@ -73,21 +75,10 @@ public final class ReplicaDriver {
         InputStream open(NodeId peer, EntryId snapshot) throws IOException;
     }
 
-    private static final Logger logger = LoggerFactory.getLogger(ReplicaDriver.class);
-
     private final RaftConfig config;
     private final Configuration initial;
     private final MemberStorage storage;
-    private final Bootstrap policy;
-    private final Loop loop;
-    private final Executor completer;
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-
-    /** Complete while a leader is known. Written by the loop. */
-    private volatile CompletableFuture<NodeId> leader = new CompletableFuture<>();
-
-    private volatile @Nullable Status status;
-    private volatile boolean hasFailedSend;
+    private final DrivenMember loop;
 
     private ReplicaDriver(Builder builder, Scheduler scheduler) throws IOException {
         Clock given = Builder.require(builder.clock, "clock(System::nanoTime)");
@@ -96,17 +87,12 @@ public final class ReplicaDriver {
         Clock clock = () -> given.nanoTime() - originNanos;
         LongSupplier wallMillis = Objects.requireNonNullElse(builder.wallMillis, () -> clock.nanoTime() / 1_000_000);
         RaftConfig.Builder settings = builder.settings();
-        this.loop = new Loop(
-                scheduler, clock, wallMillis, settings.build().electionTimeout().dividedBy(2));
-        // Not one after the other: a callback may wait for a later future.
-        this.completer = loop::soon;
-        this.policy = builder.bootstrap;
-        this.storage = builder.openStorage(settings.build(), loop.serial());
-        this.initial = storage.initial().orElseGet(builder::initial);
+        this.loop = new DrivenMember(settings.build(), scheduler, clock, wallMillis);
+        this.storage = builder.openStorage(settings.build(), loop.background());
+        this.initial = builder.joins ? Configuration.EMPTY : storage.initial().orElseGet(builder::initial);
         // The seed must differ at each start, or a late response to the last process could match a request of this one.
-        this.config = settings.incarnation(storage.incarnation())
+        this.config = MemberAssembly.identify(settings, storage, initial)
                 .seed(storage.incarnation() ^ originNanos)
-                .joined(builder.joins || initial.members().isEmpty())
                 .sleeps(false)
                 .build();
     }
@@ -125,45 +111,15 @@ public final class ReplicaDriver {
         return new Builder(NodeId.of(id), founders.stream().map(NodeId::of).toList(), machine);
     }
 
-    private void start(StateMachine machine, MemberTransport.Opener network) throws IOException {
-        loop.resources.add(storage);
-        MemberTransport transport = network.open(this);
-        loop.resources.add(0, transport);
-        Transport messages = message -> send(transport, message);
-        SnapshotDownloads downloads = new SnapshotDownloads(config.name(), transport, storage, loop, loop.serial());
-        loop.resources.add(0, downloads::cancel);
-        Replica replica = new Replica(
-                config,
-                storage.recovered(),
-                messages,
-                loop.clock(),
-                storage.log(),
-                downloads,
-                machine,
-                new Replica.Workers(loop, loop.serial(), completer));
-        storage.skipLostEntries(replica);
-        DriverBootstrap bootstrap = new DriverBootstrap(config, initial, policy, storage, messages, loop, replica);
-        loop.bootstrap = bootstrap;
-        loop.follower = now -> {
-            transport.follow(now);
-            bootstrap.follow(now);
-        };
-        loop.publish(replica.status());
-        loop.start(replica);
-    }
-
-    /** A transport must not throw. If it does all the same, that is only the loss of a message. */
-    private void send(Transport transport, Message message) {
+    private void start(Builder builder, MemberTransport.Opener network) throws IOException {
+        List<Closeable> opened = new ArrayList<>(List.of(storage));
         try {
-            transport.send(message);
-        } catch (RuntimeException failure) {
-            if (!hasFailedSend) {
-                hasFailedSend = true;
-                logger.warn(
-                        "{} [PEER] its transport throws, so messages are lost; this is logged once",
-                        config.name(),
-                        failure);
-            }
+            MemberTransport transport = network.open(this);
+            opened.add(0, transport);
+            loop.start(new DrivenMember.Start(config, initial, builder.bootstrap, storage, builder.machine), transport);
+        } catch (IOException | RuntimeException | Error failure) {
+            opened.forEach(resource -> DrivenMember.close(config.name(), resource));
+            throw failure;
         }
     }
 
@@ -213,7 +169,43 @@ public final class ReplicaDriver {
 
     /** Completes with the leader as soon as this member knows one, however long that takes. Fails if the member stops first. */
     public CompletableFuture<NodeId> awaitLeader() {
-        return leader.copy();
+        return relay(loop.leaders().known());
+    }
+
+    /**
+     * Calls a listener with the leader that this member knows, or {@link NodeId#NONE}: once now, and after each change. It runs like a
+     * callback, one call at a time, and a slow listener skips to the latest leader. A member may have lost its leadership before its
+     * listener hears of it.
+     */
+    public void onLeaderChange(Consumer<NodeId> listener) {
+        loop.leaders().subscribe(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Returns why this member and some of its peers do not work together, sorted by peer. Each is logged once. A refusal is listed when
+     * it has lasted an election timeout, until the peer is admitted or no longer calls.
+     */
+    public List<PeerRefusal> refusals() {
+        return loop.refusals();
+    }
+
+    /** Reports a refusal at either end. Only a transport that refuses messages itself calls this, for each one. */
+    public void refused(NodeId peer, PeerRefusal.Reason reason) {
+        loop.request(replica -> loop.refused(peer, reason), refusal -> {});
+    }
+
+    private <T> MemberFuture<T> newFuture() {
+        return new MemberFuture<>(loop.callbacks(), loop.clock());
+    }
+
+    /** Returns a copy of a future that a thread of this member completes, so that the copy's callbacks do not run there. */
+    private <T> CompletableFuture<T> relay(CompletableFuture<T> source) {
+        if (source.isDone()) {
+            return source.copy();
+        }
+        MemberFuture<T> future = newFuture();
+        var unused = source.copy().whenComplete(future::deferResult);
+        return future;
     }
 
     /**
@@ -239,8 +231,32 @@ public final class ReplicaDriver {
 
     /** Submits a typed command; {@code codecs} is any machine of this member's type. */
     public <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> codecs, C command) {
-        return submit(codecs.commands().encode(command))
-                .thenApply(applied -> codecs.results().decode(applied.result()));
+        return submit(codecs, command, new Origin.Anonymous());
+    }
+
+    /**
+     * Submits a typed command that is applied once, however often and at whichever member it is submitted with this key within two
+     * minutes. A repetition gets the first result.
+     */
+    public <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> codecs, C command, String idempotencyKey) {
+        return submit(codecs, command, new Origin.Keyed(idempotencyKey));
+    }
+
+    private <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> codecs, C command, Origin origin) {
+        ByteBuffer bytes = codecs.commands().encode(command);
+        return call((replica, result) -> replica.submit(bytes, origin, result), applied -> codecs.results()
+                .decode(applied.result()));
+    }
+
+    /** Hands the leadership to a voter, or to the best one for {@link NodeId#NONE}. Only the leader takes it; call it before a planned stop. */
+    public CompletableFuture<Applied> transferLeadership(NodeId target) {
+        Objects.requireNonNull(target, "target");
+        return call((replica, result) -> replica.transferLeadership(target, result));
+    }
+
+    /** Takes a snapshot of this member's state, and completes with its index when it is durable. It has no timeout. */
+    public CompletableFuture<Applied> takeSnapshot() {
+        return call(Replica::takeSnapshot);
     }
 
     /** Queries the state machine, linearizably. */
@@ -251,119 +267,77 @@ public final class ReplicaDriver {
     /** Reads the state machine's fields, linearizably. {@code query} runs between two commands, and must change nothing. */
     public <T> CompletableFuture<T> read(Supplier<T> query) {
         CompletableFuture<T> value = new CompletableFuture<>();
-        return call((replica, result) -> replica.inspect(() -> value.complete(query.get()), result))
-                .thenCompose(applied -> value);
+        return call(
+                (replica, result) -> replica.inspect(() -> value.complete(query.get()), result),
+                applied -> value.join());
     }
 
     /**
-     * Makes any other request of the {@link Replica}: {@code call(Replica::takeSnapshot)}.
+     * Makes any other request of the {@link Replica}: {@code call(Replica::register)}.
      *
      * @param request runs in a step, must not block, and must not keep the replica. Its exception fails the future
      */
     public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> request) {
-        CompletableFuture<Applied> result = new CompletableFuture<>();
+        MemberFuture<Applied> result = newFuture();
+        request(request, result);
+        return result;
+    }
+
+    private <T> CompletableFuture<T> call(
+            BiConsumer<Replica, CompletableFuture<Applied>> request, Function<Applied, T> decode) {
+        MemberFuture<T> decoded = newFuture();
+        request(request, decoded.source(decode));
+        return decoded;
+    }
+
+    private <F extends CompletableFuture<Applied> & DeferredCompletion> void request(
+            BiConsumer<Replica, CompletableFuture<Applied>> request, F result) {
+        if (loop.callbacks().isFull()) {
+            result.completeExceptionally(
+                    new RaftException.Overloaded("too many results wait, because callbacks of this member block"));
+            return;
+        }
+        Consumer<Throwable> fail = failure -> result.defer(() -> result.completeExceptionally(failure));
         loop.request(
                 replica -> {
                     try {
                         request.accept(replica, result);
-                    } catch (RuntimeException broken) {
-                        completer.execute(() -> result.completeExceptionally(broken));
+                    } catch (RuntimeException | Error broken) {
+                        fail.accept(broken);
                         if (replica.isBroken()) {
                             throw broken;
                         }
                     }
                 },
-                refusal -> completer.execute(() -> result.completeExceptionally(refusal)));
-        return result;
+                fail::accept);
     }
 
     /** Returns the status after the last step. */
     public Status status() {
-        return Objects.requireNonNull(status, "the member has not started yet");
+        return loop.status();
     }
 
     public RaftConfig config() {
         return config;
     }
 
-    /** Begins to stop the member, which fails its open requests, and returns {@link #stopped}. */
+    /**
+     * Stops the member, which fails its open requests, and returns {@link #stopped}. The scheduler may be shut down as soon as this
+     * returns. So unless a step or the state machine is running, this thread closes the transport and the storage, and runs the last
+     * callbacks.
+     */
     public CompletableFuture<Void> stop() {
-        loop.beginStop();
+        loop.stop();
         return stopped();
     }
 
     /**
-     * Completes when the member has stopped, and has closed its storage. If it has halted, as after an exception of the state machine
+     * Completes when the member has stopped, and has closed its storage. No call of the state machine begins afterwards, and one that
+     * was running has had five seconds to return. If it has halted, as after an exception of the state machine
      * or a failed fsync, this fails with the cause.
      */
     public CompletableFuture<Void> stopped() {
-        return stopped.copy();
-    }
-
-    private final class Loop extends ScheduledLoop {
-
-        /** In the order in which they are closed. */
-        private final List<Closeable> resources = new ArrayList<>();
-
-        private Consumer<Status> follower = published -> {};
-        private @Nullable DriverBootstrap bootstrap;
-        private NodeId knownLeader = NodeId.NONE;
-        private @Nullable Throwable failure;
-
-        Loop(Scheduler scheduler, Clock clock, LongSupplier wallMillis, Duration maxDelay) {
-            super(scheduler, clock, wallMillis, maxDelay);
-        }
-
-        DriverBootstrap bootstrap() {
-            return Objects.requireNonNull(bootstrap, "the member has not started yet");
-        }
-
-        @Override
-        protected boolean passes(Message message) {
-            return bootstrap().passes(message);
-        }
-
-        @Override
-        protected void publish(Status now) {
-            follower.accept(now);
-            status = now;
-            if (now.leader().equals(knownLeader)) {
-                return;
-            }
-            if (!knownLeader.isNone()) {
-                leader = new CompletableFuture<>();
-            }
-            knownLeader = now.leader();
-            CompletableFuture<NodeId> awaited = leader;
-            if (!knownLeader.isNone()) {
-                completer.execute(() -> awaited.complete(now.leader()));
-            }
-        }
-
-        @Override
-        protected void halted(Throwable cause) {
-            failure = cause;
-            logger.error("{} [STATE] the member halts: {}", config.name(), cause.toString(), cause);
-        }
-
-        @Override
-        protected void ended() {
-            completer.execute(() -> {
-                close();
-                completer.execute(() -> leader.completeExceptionally(refusal(failure)));
-                var unused = failure == null ? stopped.complete(null) : stopped.completeExceptionally(failure);
-            });
-        }
-
-        void close() {
-            for (Closeable resource : resources) {
-                try {
-                    resource.close();
-                } catch (IOException | RuntimeException unclosed) {
-                    logger.warn("{} [STATE] could not close its storage or its transport", config.name(), unclosed);
-                }
-            }
-        }
+        return relay(loop.stopped());
     }
 
     /** The parts of a member. Storage, transport and clock have no default. */
@@ -478,12 +452,7 @@ public final class ReplicaDriver {
             MemberTransport.Opener network = require(transport, "transport(…)");
             try {
                 ReplicaDriver member = new ReplicaDriver(this, scheduler);
-                try {
-                    member.start(machine, network);
-                } catch (IOException | RuntimeException | Error failure) {
-                    member.loop.close();
-                    throw failure;
-                }
+                member.start(this, network);
                 return member;
             } catch (IOException failure) {
                 throw new UncheckedIOException("member " + self + " cannot start: " + failure.getMessage(), failure);
@@ -511,7 +480,7 @@ public final class ReplicaDriver {
 
         private MemberStorage openStorage(RaftConfig settings, Executor saver) throws IOException {
             return random != null
-                    ? new MemoryMember(random.getAsLong(), initial(), saver)
+                    ? new MemoryMember(random.getAsLong(), initial(), new MemoryStorage(saver))
                     : require(storage, "storage(…) or inMemory(…)").open(settings.cluster(), self, initial());
         }
 

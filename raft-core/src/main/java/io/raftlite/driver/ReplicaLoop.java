@@ -4,11 +4,14 @@ import io.raftlite.Clock;
 import io.raftlite.Message;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
+import io.raftlite.replica.Applied;
 import io.raftlite.replica.Replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,9 @@ public abstract class ReplicaLoop implements Executor {
     private int nextRequest;
     private long clocksApartMillis;
     private boolean hasEnded;
+
+    /** Null in a loop of a program's own. Written before {@link #replica}. */
+    private @Nullable MemberAssembly member;
 
     private volatile @Nullable Replica replica;
     private volatile boolean stopping;
@@ -99,6 +105,11 @@ public abstract class ReplicaLoop implements Executor {
         wake();
     }
 
+    void start(Replica driven, MemberAssembly assembly) {
+        member = assembly;
+        start(driven);
+    }
+
     /** Queues a message of a peer, or drops it. */
     public void receive(Message message) {
         synchronized (queues) {
@@ -139,6 +150,22 @@ public abstract class ReplicaLoop implements Executor {
         }
     }
 
+    /** Queues a request, which completes the future that it gets. The future fails if the request is refused, or throws. */
+    public CompletableFuture<Applied> request(BiConsumer<Replica, CompletableFuture<Applied>> call) {
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        request(
+                driven -> {
+                    try {
+                        call.accept(driven, result);
+                    } catch (RuntimeException | Error broken) {
+                        result.completeExceptionally(refusal(broken));
+                        throw broken;
+                    }
+                },
+                result::completeExceptionally);
+        return result;
+    }
+
     /** Returns when the next step is due, even without input. */
     public long deadlineNanos() {
         return deadlineNanos;
@@ -161,6 +188,10 @@ public abstract class ReplicaLoop implements Executor {
     /** Returns whether the loop has started, and has not begun to stop. */
     boolean isRunning() {
         return replica != null && !stopping;
+    }
+
+    boolean isStopping() {
+        return stopping;
     }
 
     private Replica replica() {
@@ -202,7 +233,11 @@ public abstract class ReplicaLoop implements Executor {
         takeInput(driven);
         driven.tick();
         driven.flush();
-        publish(driven.status());
+        Status status = driven.status();
+        if (member != null) {
+            member.stepped(status);
+        }
+        publish(status);
         deadlineNanos = driven.nextDeadlineNanos();
     }
 
@@ -240,7 +275,7 @@ public abstract class ReplicaLoop implements Executor {
         }
         for (int i = 0; i < newMessages.size(); i++) {
             Message message = newMessages.get(i);
-            if (passes(message)) {
+            if (passes(message) && (member == null || member.passes(message))) {
                 driven.receive(message);
             }
         }

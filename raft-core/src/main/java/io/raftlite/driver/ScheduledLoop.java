@@ -3,7 +3,6 @@ package io.raftlite.driver;
 import io.raftlite.Clock;
 import io.raftlite.RaftException;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,7 @@ abstract class ScheduledLoop extends ReplicaLoop {
     private final long maxDelayNanos;
     private final Clock clock;
     private final LongSupplier wallMillis;
-    private final Executor steps = new SerialTasks(this::soon, this::halt);
+    private final SerialTasks steps = new SerialTasks(this::soon, this::halt);
     private final Object state = new Object();
     private boolean isWoken;
     private boolean isRefused;
@@ -37,7 +36,7 @@ abstract class ScheduledLoop extends ReplicaLoop {
     }
 
     /** Returns a new executor that keeps the order of its tasks, and halts the member if one throws. */
-    Executor serial() {
+    final SerialTasks serial() {
         return new SerialTasks(this::soon, this::halt);
     }
 
@@ -54,12 +53,13 @@ abstract class ScheduledLoop extends ReplicaLoop {
         }
     }
 
-    private boolean trySchedule(Runnable task, long delayNanos) {
+    /** Returns whether the scheduler has taken the task. If not, the member halts. */
+    boolean trySchedule(Runnable task, long delayNanos) {
         try {
             scheduler.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
             return true;
         } catch (RuntimeException | OutOfMemoryError refusal) {
-            if (isFirstRefusal()) {
+            if (isFirstRefusal() && !isStopping()) {
                 halt(new IllegalStateException(
                         "its scheduler takes no more tasks; stop the member before its threads", refusal));
             }
@@ -84,6 +84,12 @@ abstract class ScheduledLoop extends ReplicaLoop {
             isWoken = true;
         }
         steps.execute(this::stepAndSetTimer);
+    }
+
+    /** Ends the loop on this thread, or on the one that is in a step. A step that is only scheduled may never run. */
+    void stop() {
+        beginStop();
+        steps.detach();
     }
 
     private void stepAndSetTimer() {

@@ -9,8 +9,8 @@ public interface Scheduler {
     /**
      * Runs a task after a delay, never during this call. Called on any thread. An exception halts the member.
      *
-     * <p>A member runs up to five tasks at a time: the protocol, the state machine, the callbacks of futures, a download, and a
-     * snapshot in memory. With fewer threads, the slow ones among them may delay heartbeats.
+     * <p>A member runs up to five tasks at a time: the protocol, the state machine, the work on snapshots and files, and two callbacks
+     * of futures. With fewer threads for each member, the slow ones among them may delay heartbeats.
      */
     void schedule(Runnable task, long delay, TimeUnit unit);
 }

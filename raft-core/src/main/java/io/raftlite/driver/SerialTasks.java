@@ -10,8 +10,11 @@ final class SerialTasks implements Executor {
 
     private final Executor threads;
     private final Consumer<Throwable> failed;
+
     private List<Runnable> waiting = new ArrayList<>();
     private boolean isScheduled;
+    private boolean isRunning;
+    private boolean isDetached;
 
     /** @param failed gets what a task throws; the later tasks still run */
     SerialTasks(Executor threads, Consumer<Throwable> failed) {
@@ -21,37 +24,68 @@ final class SerialTasks implements Executor {
 
     @Override
     public void execute(Runnable task) {
+        Executor next;
         synchronized (this) {
             waiting.add(task);
-            if (isScheduled) {
+            if (isRunning || (isScheduled && !isDetached)) {
                 return;
             }
             isScheduled = true;
+            next = isDetached ? Runnable::run : threads;
         }
-        threads.execute(this::run);
+        next.execute(this::run);
+    }
+
+    /**
+     * Stops relying on the threads, whose pool may drop a task without notice. From now on, the thread that runs a task also runs those
+     * that wait. If none does, the caller runs them.
+     */
+    void detach() {
+        synchronized (this) {
+            isDetached = true;
+        }
+        run();
+    }
+
+    /** Forgets the tasks that have not begun. */
+    synchronized void clear() {
+        waiting.clear();
+    }
+
+    private void run() {
+        for (List<Runnable> batch = begin(); !batch.isEmpty(); batch = next()) {
+            for (Runnable task : batch) {
+                try {
+                    task.run();
+                } catch (RuntimeException | Error failure) {
+                    failed.accept(failure);
+                }
+            }
+        }
+    }
+
+    private synchronized List<Runnable> begin() {
+        isScheduled = false;
+        return isRunning ? List.of() : take();
     }
 
     /** Gives the thread back after each batch, because other members may share it. */
-    private void run() {
-        for (Runnable task : take()) {
-            try {
-                task.run();
-            } catch (RuntimeException | Error failure) {
-                failed.accept(failure);
-            }
-        }
+    private List<Runnable> next() {
         synchronized (this) {
-            isScheduled = !waiting.isEmpty();
-            if (!isScheduled) {
-                return;
+            if (isDetached || waiting.isEmpty()) {
+                return take();
             }
+            isRunning = false;
+            isScheduled = true;
         }
         threads.execute(this::run);
+        return List.of();
     }
 
     private synchronized List<Runnable> take() {
         List<Runnable> taken = waiting;
         waiting = new ArrayList<>();
+        isRunning = !taken.isEmpty();
         return taken;
     }
 }

@@ -38,6 +38,7 @@ final class Applier {
     private final StateMachine machine;
     private final Optional<DurableState> database;
     private final LongSupplier restoreIndex;
+    private volatile boolean isStopped;
     private final SessionMemory memory;
     private volatile LongSupplier backupIndex = () -> 0;
     private Sessions sessions;
@@ -74,7 +75,7 @@ final class Applier {
     void apply(List<Entry> entries, List<@Nullable CompletableFuture<Applied>> waiting, Executor completer) {
         CompletionBatch results = new CompletionBatch();
         requireNotFailed(entries.get(0).id());
-        for (int i = 0; i < entries.size(); i++) {
+        for (int i = 0; i < entries.size() && !isStopped; i++) {
             Entry entry = entries.get(i);
             if (entry.index() != appliedIndex + 1) {
                 throw new IllegalStateException("broken invariant: " + entry + " is applied behind " + appliedIndex);
@@ -103,6 +104,18 @@ final class Applier {
                 results.completeOn(completer);
             }
         }
+    }
+
+    /**
+     * Lets no further call of the state machine begin; thread-safe. A database still gets the entries that it was given, because it
+     * commits whole batches, and its owner waits for it anyway.
+     */
+    void stop() {
+        isStopped = database.isEmpty();
+    }
+
+    boolean isStopped() {
+        return isStopped;
     }
 
     private void onDatabase(EntryId at, Consumer<DurableState> action) {

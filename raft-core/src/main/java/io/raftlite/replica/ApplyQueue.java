@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -211,6 +212,9 @@ final class ApplyQueue {
     /** Runs work of the state machine; if it fails, this replica halts. */
     private void onApplier(Runnable work) {
         workers.applier().execute(() -> {
+            if (applier.isStopped()) {
+                return;
+            }
             try {
                 work.run();
             } catch (RuntimeException | Error failure) {
@@ -333,12 +337,14 @@ final class ApplyQueue {
                 runQuery(read, term, atTarget, results);
             }
             boolean hasMore = !ready.isEmpty();
+            // Callbacks that block must not keep further reads from being served, if their futures need no completer.
+            Executor completer = results.needsCompleter() ? workers.completer() : Runnable::run;
             Runnable complete = results.take();
             workers.loop().execute(() -> {
                 serving = hasMore;
                 served.forEach(requests::remove);
             });
-            workers.completer().execute(() -> {
+            completer.execute(() -> {
                 complete.run();
                 if (hasMore) {
                     workers.loop().execute(() -> serve(ready));

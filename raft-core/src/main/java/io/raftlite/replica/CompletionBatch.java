@@ -14,15 +14,24 @@ final class CompletionBatch {
     private static final long LARGE_BYTES = 1 << 20;
 
     private final List<Runnable> pending = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>(0);
     private long bytes;
 
     void complete(CompletableFuture<Applied> future, Applied applied) {
-        pending.add(() -> future.complete(applied));
+        add(future, () -> future.complete(applied));
         bytes += applied.result().remaining();
     }
 
     void fail(CompletableFuture<Applied> future, RaftException cause) {
-        pending.add(() -> future.completeExceptionally(cause));
+        add(future, () -> future.completeExceptionally(cause));
+    }
+
+    private void add(CompletableFuture<Applied> future, Runnable completion) {
+        if (future instanceof DeferredCompletion own) {
+            deferred.add(() -> own.defer(completion));
+        } else {
+            pending.add(completion);
+        }
     }
 
     /** Returns whether the results are so large that their futures should be completed before more are collected. */
@@ -30,14 +39,23 @@ final class CompletionBatch {
         return bytes >= LARGE_BYTES;
     }
 
+    /** Returns whether a future is left for the completer. */
+    boolean needsCompleter() {
+        return !pending.isEmpty();
+    }
+
     void completeOn(Executor completer) {
         if (!pending.isEmpty()) {
             completer.execute(take());
+        } else if (!deferred.isEmpty()) {
+            take().run();
         }
     }
 
-    /** Removes the collected results, and returns what completes their futures. */
+    /** Removes the collected results, and returns what completes their futures, unless those take that themselves. */
     Runnable take() {
+        deferred.forEach(Runnable::run);
+        deferred.clear();
         List<Runnable> all = List.copyOf(pending);
         pending.clear();
         bytes = 0;

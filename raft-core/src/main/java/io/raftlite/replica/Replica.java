@@ -720,9 +720,13 @@ public final class Replica {
         return calls.hasFailed();
     }
 
-    /** Ends every open request with {@link RaftException.NodeStopped}, and refuses new ones. */
+    /**
+     * Ends every open request with {@link RaftException.NodeStopped}, and refuses new ones. The state machine gets no further
+     * command, unless it has a database.
+     */
     public void stop(String reason) {
         calls.run(() -> {
+            applier.stop();
             halt(new IllegalStateException(reason));
             commits.flush();
         });

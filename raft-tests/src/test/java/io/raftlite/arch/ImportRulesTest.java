@@ -103,7 +103,9 @@ final class ImportRulesTest {
             .should()
             .onlyDependOnClassesThat(areAmong(with(
                     OF_A_REPLICA,
+                    "java.util.concurrent.ExecutionException",
                     "java.util.concurrent.TimeUnit",
+                    "java.util.concurrent.TimeoutException",
                     "java.util.stream.IntStream",
                     CORE,
                     REPLICA,

@@ -12,6 +12,7 @@ import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.http.HttpMemberTransport;
 import io.raftlite.node.storage.DiskStorage;
@@ -224,6 +225,36 @@ class DriverOverHttpTest {
         change(new ConfigurationChange.Add(NodeId.of("B"), addresses.get("B").toString(), true));
 
         await().atMost(RunningProcess.LIMIT).until(() -> machines.get("B").text.equals("recovered"));
+    }
+
+    private void awaitRefusal(String at, String peer, PeerRefusal.Reason reason) {
+        await().atMost(RunningProcess.LIMIT).until(() -> members.get(at).refusals().stream()
+                .anyMatch(refusal -> refusal.peer().equals(NodeId.of(peer)) && refusal.reason() == reason));
+    }
+
+    @Test
+    void both_ends_say_why_a_member_is_refused() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        write("first");
+        await().atMost(RunningProcess.LIMIT).until(() -> members.get("A").status().configuration().members().stream()
+                .allMatch(member -> member.incarnation() != 0));
+        stop("C");
+        write("without C");
+        String leader = members.get("A").awaitLeader().get(1, MINUTES).value();
+
+        start("C", "another disk", ReplicaDriver.Builder::join);
+        awaitRefusal(leader, "C", PeerRefusal.Reason.PEER_WIPED);
+        awaitRefusal("C", leader, PeerRefusal.Reason.SELF_WIPED);
+
+        stop("C");
+        start("C", "another cluster", builder -> builder.join().cluster("another"));
+        awaitRefusal(leader, "C", PeerRefusal.Reason.OTHER_CLUSTER);
+        awaitRefusal("C", leader, PeerRefusal.Reason.OTHER_CLUSTER);
+
+        stop("C");
+        start("C", "C");
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get(leader).refusals().isEmpty());
     }
 
     private void change(ConfigurationChange.Step step) {

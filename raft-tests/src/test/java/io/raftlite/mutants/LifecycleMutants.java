@@ -44,7 +44,7 @@ final class LifecycleMutants {
                 of(
                         "a wiped founder ignores the calls of its members",
                         "node/engine/EngineBootstrap.java",
-                        "loop.execute(() -> member.onCall(caller, evidence));",
+                        "loop.execute(() -> member().onCall(caller, evidence));",
                         "",
                         "one log"),
                 of(

@@ -8,7 +8,10 @@ import io.raftlite.RaftConfig;
 import io.raftlite.Ready;
 import io.raftlite.Status;
 import io.raftlite.driver.MemberTransport;
+import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.http.codec.Refusal;
+import io.raftlite.http.peer.Peer;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
 import io.undertow.server.HttpHandler;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -36,6 +40,14 @@ public final class HttpMemberTransport implements MemberTransport {
     }
 
     private static final int DOWNLOAD_TIMEOUTS = 10;
+
+    /** The refusals that the driver explains, because the advice of this transport names the flags of a node. */
+    private static final Map<String, PeerRefusal.Reason> REASONS = Map.ofEntries(
+            Map.entry("foreign-cluster", PeerRefusal.Reason.OTHER_CLUSTER),
+            Map.entry("misdirected", PeerRefusal.Reason.MISDIRECTED),
+            Map.entry("duplicate-id", PeerRefusal.Reason.SAME_ID),
+            Map.entry("other-log", PeerRefusal.Reason.OTHER_LOG),
+            Map.entry(Refusal.WIPED, PeerRefusal.Reason.SELF_WIPED));
 
     private final Map<NodeId, URI> addresses;
     private final HttpTransport transport;
@@ -108,6 +120,7 @@ public final class HttpMemberTransport implements MemberTransport {
                     throw new IllegalStateException(reason);
                 }));
         transport.reportTo(member.evidence());
+        transport.onRefusal(REASONS.keySet(), (peer, refusal) -> member.refused(peer, reason(peer, refusal)));
         SnapshotSource source =
                 (index, term) -> Optional.of(new StreamedSnapshot(member.openSnapshot(new EntryId(index, term))));
         HttpHandler snapshots = transport.snapshotHandler(source, Long.MAX_VALUE);
@@ -134,6 +147,18 @@ public final class HttpMemberTransport implements MemberTransport {
         });
         return exchange -> (exchange.getRelativePath().startsWith(SnapshotHandler.PATH_PREFIX) ? snapshots : messages)
                 .handleRequest(exchange);
+    }
+
+    /** The code for a wiped disk is the same at both ends. The wiped member has recorded no disk of its peer. */
+    private PeerRefusal.Reason reason(NodeId peer, Refusal refusal) {
+        return refusal.code().equals(Refusal.WIPED) && hasRecorded(peer)
+                ? PeerRefusal.Reason.PEER_WIPED
+                : Objects.requireNonNull(REASONS.get(refusal.code()));
+    }
+
+    private boolean hasRecorded(NodeId id) {
+        Peer peer = transport.members().get(id);
+        return peer != null && peer.incarnation() != 0;
     }
 
     /** A founder has its id for an address. A wrong address must not halt every member, so it leads to one that cannot resolve. */

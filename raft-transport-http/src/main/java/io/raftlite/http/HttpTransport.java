@@ -10,6 +10,7 @@ import io.raftlite.bootstrap.BootstrapGuard;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.http.admission.AdmissionCheck;
 import io.raftlite.http.admission.LocalHandshake;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.link.Destination;
 import io.raftlite.http.peer.GroupInbox;
 import io.raftlite.http.peer.InboundChannels;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -333,6 +335,11 @@ public final class HttpTransport implements Transport, AutoCloseable {
     /** For this library only: asks the other members what they have. */
     public void askForEvidence() {
         bootstrap.ask();
+    }
+
+    /** Sets what is called with each refusal with one of the codes, at either end, and logs it. */
+    void onRefusal(Set<String> codes, BiConsumer<NodeId, Refusal> listener) {
+        self.onRefusal(codes, listener);
     }
 
     private Peer newPeer(NodeId id, Destination destination) {

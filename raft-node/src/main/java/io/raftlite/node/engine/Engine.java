@@ -1,13 +1,15 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.EntryId;
-import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
 import io.raftlite.Stall;
 import io.raftlite.Status;
+import io.raftlite.Transport;
 import io.raftlite.common.SerialExecutor;
+import io.raftlite.driver.MemberAssembly;
+import io.raftlite.driver.MemberStorage;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
 import io.raftlite.http.Inbox;
@@ -27,13 +29,13 @@ import io.raftlite.node.state.DatabaseQueries;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
-import io.raftlite.replica.Storage;
 import io.undertow.server.HttpHandler;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -85,6 +87,7 @@ public final class Engine implements ReplicaInternals {
     private final SerialExecutor completer;
 
     private final Executor background;
+    private final MemberAssembly member;
     private final Replica replica;
     private final NodeStateMachine machine;
     private final Optional<NodeDatabase> database;
@@ -99,7 +102,6 @@ public final class Engine implements ReplicaInternals {
     private boolean defersSnapshots;
     private final Duration stallTimeout;
     private volatile Set<Stall> stalls = Set.of();
-    private volatile Optional<String> snapshotFailure = Optional.empty();
 
     /** Since when this member has known no leader; empty while it knows one. */
     private volatile OptionalLong leaderlessSinceNanos = OptionalLong.empty();
@@ -141,9 +143,11 @@ public final class Engine implements ReplicaInternals {
             data.log().beforeFlush(meters::fsyncStarted);
             data.log().onFlush(meters::fsyncFinished);
         });
-        long incarnation =
-                directory.map(DataDirectory::incarnation).orElseGet(() -> RANDOM.nextLong(1, Member.NO_DISK));
-        Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), incarnation);
+        MemoryStorage memory = new MemoryStorage(host.background());
+        MemberStorage storage = directory
+                .map(DiskStorage::of)
+                .orElseGet(() -> MemberStorage.inMemory(RANDOM.nextLong(), birth.initial(), memory));
+        Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), storage.incarnation());
         this.transport = host.transport(config.group().name(), identity);
         // Before anything is sent: a stream announces the address of this node only when it opens.
         transport.addresses(config.advertise(), config.members());
@@ -153,13 +157,12 @@ public final class Engine implements ReplicaInternals {
         this.completer = new SerialExecutor(host.workers());
         this.background = host.background();
         SystemClock clock = new SystemClock();
-        RecoveredState recovered =
-                directory.map(data -> data.log().recovered()).orElseGet(() -> RecoveredState.fresh(birth.initial()));
+        // In a group that is created from a backup, only the member that has read the file can found the log.
+        boolean isOnlyFounder = isFromBackup && hasOnlyBackup(storage.recovered());
         // This needs the entries of the log, which forgets them when the replica starts it.
         this.holdsElections = directory
                 .filter(data -> host.holdsElections(config.group().name(), data))
                 .isPresent();
-        MemoryStorage memory = new MemoryStorage(background());
         directory.ifPresent(data -> {
             data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes));
             data.log().snapshots().reserveFrom(host.diskBudget());
@@ -188,47 +191,38 @@ public final class Engine implements ReplicaInternals {
         this.queries = database.map(own -> new DatabaseQueries(own, background));
         this.sessionMemory = host.memory().openGroup();
         lifecycle.onStop(sessionMemory::close);
-        RaftConfig core = coreConfig(incarnation);
+        RaftConfig core = coreConfig(storage);
         this.stallTimeout = core.stallTimeout();
-        this.replica = new Replica(
-                core,
-                recovered,
-                PromotionGate.before(
-                        messageCounts.counting(meters.metered(transport)),
-                        () -> machine.isTooSmall() && !votes(first[0])),
-                clock,
-                directory.<Storage>map(DataDirectory::log).orElse(memory),
-                fetcher,
-                machine,
-                new Replica.Workers(loop, applier, this::complete),
-                new Replica.Options(
-                        lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory));
+        this.bootstrap = new EngineBootstrap(host, config, birth, directory.isPresent(), loop, transport);
+        Transport messages = PromotionGate.before(
+                messageCounts.counting(meters.metered(transport)), () -> machine.isTooSmall() && !votes(first[0]));
+        Replica.Options options = new Replica.Options(
+                lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory);
+        this.member = new MemberAssembly(
+                new MemberAssembly.Parts(
+                        core, birth.initial(), storage, machine, messages, fetcher, bootstrap, options),
+                new MemberAssembly.Threads(loop, applier, this::complete, clock));
+        this.replica = member.replica();
+        bootstrap.start(member.bootstrap());
         replica.useBackupIndex(machine.restorable()::backupIndex);
-        directory.ifPresent(data -> data.skipLostEntries(replica));
         replica.limitPriority(priorityLimit());
-        // In a group that is created from a backup, only the member that has read the file can found the log.
-        if (isFromBackup
-                && recovered.base().index() > 0
-                && recovered.base().configurationIndex() == 0
-                && recovered.base().configuration().recoveries() == 0
-                && directory.filter(DataDirectory::needsAllVotes).isEmpty()) {
+        if (isOnlyFounder) {
             replica.markOnlyFounder();
         }
-        this.bootstrap = new EngineBootstrap(
-                host,
-                config,
-                birth,
-                directory,
-                new EngineBootstrap.Parts(core, replica, loop, transport, clock, lines));
-        loop.filter(bootstrap::passes);
         if (!host.isPlain()) {
             InliningLimits.count(background);
         }
         this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), background());
         first[0] = monitor;
-        publish(monitor, replica.status());
-        loop.start(replica);
+        member.start();
+    }
+
+    private boolean hasOnlyBackup(RecoveredState log) {
+        return log.base().index() > 0
+                && log.base().configurationIndex() == 0
+                && log.base().configuration().recoveries() == 0
+                && directory.filter(DataDirectory::needsAllVotes).isEmpty();
     }
 
     /** See {@link Replica#logTimeMillis}. */
@@ -291,16 +285,14 @@ public final class Engine implements ReplicaInternals {
         }
     }
 
-    private RaftConfig coreConfig(long incarnation) {
-        return RaftConfig.builder(birth.self(), birth.cluster())
+    private RaftConfig coreConfig(MemberStorage storage) {
+        return MemberAssembly.identify(RaftConfig.builder(birth.self(), birth.cluster()), storage, birth.initial())
                 .name(config.name())
                 .hidesCommands(config.hidesCommands())
-                .incarnation(incarnation)
                 .seed(RANDOM.nextLong())
                 .heartbeat(config.heartbeat())
                 .electionTimeout(config.electionTimeout())
                 .sleeps(config.quiesces())
-                .joined(birth.initial().members().isEmpty())
                 .leaseReads(config.leaseReads())
                 .priority(config.priority())
                 .snapshotBytes(config.snapshotBytes())
@@ -311,7 +303,7 @@ public final class Engine implements ReplicaInternals {
 
     /** Publishes the status after a loop iteration, and passes membership changes to the transport. */
     private void publish(StatusMonitor to, Status status) {
-        transport.follow(status, member -> URI.create(member.address()));
+        transport.follow(status, peer -> URI.create(peer.address()));
         bootstrap.follow(status);
         long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
         if (share != cacheBytes) {
@@ -349,9 +341,6 @@ public final class Engine implements ReplicaInternals {
             stalls = current;
             host.stallsChanged();
         }
-        if (!replica.snapshotFailure().equals(snapshotFailure)) {
-            snapshotFailure = replica.snapshotFailure();
-        }
         if (status.leader().isNone() != leaderlessSinceNanos.isPresent()) {
             leaderlessSinceNanos = status.leader().isNone() ? OptionalLong.of(System.nanoTime()) : OptionalLong.empty();
         }
@@ -366,9 +355,9 @@ public final class Engine implements ReplicaInternals {
         return stallTimeout;
     }
 
-    /** See {@link Replica#snapshotFailure}. */
-    public Optional<String> snapshotFailure() {
-        return snapshotFailure;
+    /** Returns the parts that this group has in common with a driver. */
+    public MemberAssembly member() {
+        return member;
     }
 
     /** Returns how long the current command, query or snapshot has occupied the state machine. */
@@ -409,9 +398,7 @@ public final class Engine implements ReplicaInternals {
 
     /** Runs {@code call} on the loop, with the future to complete. */
     public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> call) {
-        CompletableFuture<Applied> result = new CompletableFuture<>();
-        loop.request(replica -> call.accept(replica, result), result::completeExceptionally);
-        return result;
+        return loop.request(call);
     }
 
     /** Queries the state machine of this member. */

@@ -1,11 +1,9 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Bootstrap;
-import io.raftlite.Clock;
-import io.raftlite.Message;
 import io.raftlite.NodeId;
-import io.raftlite.RaftConfig;
 import io.raftlite.Status;
+import io.raftlite.bootstrap.BootstrapGuard;
 import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
@@ -16,12 +14,9 @@ import io.raftlite.http.HttpTransport;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
-import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.protocol.BackupHeader;
-import io.raftlite.replica.LogLimit;
-import io.raftlite.replica.Replica;
-import java.io.IOException;
-import java.util.Optional;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the bootstrap rule with one group of a node: its settings, its directory, its transport and the catalog's permit. It also
@@ -44,40 +39,37 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         }
     }
 
-    /** The parts of the engine that the decisions concern. */
-    record Parts(
-            RaftConfig core, Replica replica, EventLoop loop, HttpTransport transport, Clock clock, LogLimit lines) {}
-
     private final EngineHost host;
     private final EngineSettings config;
     private final Birth birth;
-    private final Optional<DataDirectory> directory;
+    private final boolean hasDirectory;
     private final EventLoop loop;
     private final HttpTransport transport;
-    private final MemberBootstrap member;
 
+    private @Nullable MemberBootstrap member;
     private boolean hasLog;
     private volatile boolean isPermitted;
-    private volatile Decision decision;
+    private volatile @Nullable Decision decision;
 
     EngineBootstrap(
-            EngineHost host, EngineSettings config, Birth birth, Optional<DataDirectory> directory, Parts parts) {
+            EngineHost host,
+            EngineSettings config,
+            Birth birth,
+            boolean hasDirectory,
+            EventLoop loop,
+            HttpTransport transport) {
         this.host = host;
         this.config = config;
         this.birth = birth;
-        this.directory = directory;
-        this.loop = parts.loop;
-        this.transport = parts.transport;
-        this.isPermitted = !host.hasCatalog();
-        MemberBootstrap.Settings settings = new MemberBootstrap.Settings(
-                parts.core,
-                birth.initial(),
-                transport.evidenceTimeouts(),
-                directory.filter(DataDirectory::isWiped).isPresent(),
-                isPermitted,
-                parts.lines);
-        this.member = new MemberBootstrap(settings, this, parts.replica, parts.clock);
-        this.decision = member.decision();
+        this.hasDirectory = hasDirectory;
+        this.loop = loop;
+        this.transport = transport;
+        this.isPermitted = !needsPermit();
+    }
+
+    /** Connects the transport with the rule, before the loop starts. */
+    void start(MemberBootstrap assembled) {
+        member = assembled;
         transport.reportTo(this);
         config.restoredCluster().ifPresent(transport::startedFromBackup);
         // The name of a run-time group comes back after a delete, so only its id counts.
@@ -89,9 +81,8 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     /** Takes the status after a step, on the loop. */
     @SuppressWarnings("ReferenceEquality") // This runs in each step, and a member keeps its decision.
     void follow(Status status) {
-        member.follow(status);
-        if (decision != member.decision()) {
-            decision = member.decision();
+        if (decision != member().decision()) {
+            decision = member().decision();
         }
         if (!hasLog && status.logId() != 0) {
             hasLog = true;
@@ -99,14 +90,13 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         }
     }
 
-    /** Returns whether a message may reach the replica; called on the loop. */
-    boolean passes(Message message) {
-        return member.passes(message);
+    private MemberBootstrap member() {
+        return Objects.requireNonNull(member);
     }
 
     /** Returns the decision after the last step. */
     public Decision decision() {
-        return decision;
+        return Objects.requireNonNull(decision);
     }
 
     public boolean isPermitted() {
@@ -116,17 +106,17 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     /** Gives or takes the catalog's permit. */
     public void permit(boolean permitted) {
         isPermitted = permitted;
-        loop.execute(() -> member.permit(isPermitted));
+        loop.execute(() -> member().permit(isPermitted));
     }
 
     @Override
     public void onResponse(NodeId founder, Evidence evidence) {
-        loop.execute(() -> member.onResponse(founder, evidence));
+        loop.execute(() -> member().onResponse(founder, evidence));
     }
 
     @Override
     public void onCall(NodeId caller, Evidence evidence) {
-        loop.execute(() -> member.onCall(caller, evidence));
+        loop.execute(() -> member().onCall(caller, evidence));
     }
 
     @Override
@@ -151,15 +141,13 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     @Override
-    public void release(Message message) {
-        loop.receive(message);
+    public BootstrapGuard.Timeouts timeouts() {
+        return transport.evidenceTimeouts();
     }
 
     @Override
-    public void markWiped(String reason) throws IOException {
-        if (directory.isPresent()) {
-            directory.get().markWiped(reason);
-        }
+    public boolean needsPermit() {
+        return host.hasCatalog();
     }
 
     @Override
@@ -182,11 +170,10 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     @Override
-    public RuntimeException condemn(Decision halt, Evidence witness) {
+    public RuntimeException cause(Decision halt, Evidence witness) {
         String port = Addresses.port(witness.address());
         String cause = "member " + halt.nodes().get(0) + " knows this node with another disk, so "
                 + (halt.reason() == Reason.SECOND_LOG ? afterSecondLog(port) : afterOutdatedBackup(port));
-        directory.ifPresent(data -> data.condemn(cause));
         return new SecondLogException(cause);
     }
 
@@ -199,9 +186,8 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     private String afterSecondLog(String port) {
         String group = config.group().name();
         boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
-        String kept = directory.isEmpty() ? "" : ", and keeps what it has taken in " + config.data();
-        String emptyData =
-                directory.isEmpty() ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
+        String kept = !hasDirectory ? "" : ", and keeps what it has taken in " + config.data();
+        String emptyData = !hasDirectory ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
         String remove =
                 "raft-client -e " + port + (isWholeNode ? "" : " --group " + group) + " members remove " + birth.self();
         return "this node has founded a second " + (isWholeNode ? "cluster" : "group " + group)

@@ -24,7 +24,6 @@ public final class EventLoop extends ReplicaLoop implements Inbox {
     private final Consumer<Throwable> halted;
     private final LongConsumer late;
     private final CountDownLatch hasEnded = new CountDownLatch(1);
-    private Predicate<Message> filter = message -> true;
 
     /**
      * @param admits says whether a message is queued, or dropped
@@ -52,16 +51,6 @@ public final class EventLoop extends ReplicaLoop implements Inbox {
         if (admits.test(message)) {
             super.receive(message);
         }
-    }
-
-    /** Sets what a step asks before it hands a message to the replica. Call it before {@link #start}. */
-    void filter(Predicate<Message> passes) {
-        filter = passes;
-    }
-
-    @Override
-    protected boolean passes(Message message) {
-        return filter.test(message);
     }
 
     @Override

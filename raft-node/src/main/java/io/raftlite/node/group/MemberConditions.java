@@ -28,6 +28,7 @@ import io.raftlite.RaftException;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Decision;
+import io.raftlite.driver.FileChecks;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
@@ -65,7 +66,7 @@ public final class MemberConditions implements GroupChecks.Group {
     private final GroupLifecycle lifecycle;
     private final Optional<DataDirectory> directory;
     private final Optional<BackupSchedule> schedule;
-    private final FileMonitor files;
+    private final FileChecks files;
     private final long timeoutNanos;
 
     /** Whether a linearizable read has succeeded since the start. A member that falls behind later has a stall. */
@@ -83,15 +84,14 @@ public final class MemberConditions implements GroupChecks.Group {
             Engine engine,
             GroupLifecycle lifecycle,
             Optional<DataDirectory> directory,
-            Optional<BackupSchedule> schedule,
-            FileMonitor files) {
+            Optional<BackupSchedule> schedule) {
         this.host = host;
         this.group = group;
         this.engine = engine;
         this.lifecycle = lifecycle;
         this.directory = directory;
         this.schedule = schedule;
-        this.files = files;
+        this.files = engine.member().files();
         this.timeoutNanos = engine.stallTimeout().toNanos();
     }
 
@@ -107,9 +107,9 @@ public final class MemberConditions implements GroupChecks.Group {
             all.add(Condition.of(
                     STEPPED_ASIDE, "it has given up leadership after a stall, and lets others lead for now", false));
         }
-        add(all, LOG_DAMAGED, directory.flatMap(data -> data.log().damage()));
+        add(all, LOG_DAMAGED, files.logDamage());
         add(all, SNAPSHOT_DAMAGED, files.snapshotDamage());
-        add(all, SNAPSHOT_FAILING, engine.snapshotFailure());
+        add(all, SNAPSHOT_FAILING, engine.member().snapshotFailure());
         add(all, DATA_CHECK_FAILING, digestFailure);
         add(all, BACKUP_FAILING, schedule.flatMap(BackupSchedule::failure));
         add(all, TASK_FAILING, engine.meters().taskFailures().explanation(System.nanoTime()));
@@ -269,7 +269,7 @@ public final class MemberConditions implements GroupChecks.Group {
 
     @Override
     public long checkFiles() {
-        return files.step();
+        return lifecycle.isStopping() ? 0 : engine.member().checkFiles();
     }
 
     void caughtUp() {

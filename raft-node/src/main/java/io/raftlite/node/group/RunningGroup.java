@@ -155,9 +155,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         completer.setApplier(engine::applierThread);
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = config.group().isCatalog() ? Optional.empty() : host.backupSchedule(config);
-        FileMonitor files = new FileMonitor(config.name(), engine, lifecycle, directory);
-        this.conditions =
-                new MemberConditions(host, config.group().name(), engine, lifecycle, directory, schedule, files);
+        this.conditions = new MemberConditions(host, config.group().name(), engine, lifecycle, directory, schedule);
         // The catalog decides who founds its groups.
         boolean foundsAlone = !config.group().isRunTime()
                 && config.join().isEmpty()

@@ -202,6 +202,7 @@ public final class AdmissionCheck {
      * that it refuses can show the cause.
      */
     private Refusal reported(WireHeaders headers, Refusal refusal) {
+        self.refused(headers.envelope().from(), refusal);
         if (refusal.isForOtherData() && verdict(headers) != Handshake.Verdict.RECEIVER_WIPED) {
             peer(headers).ifPresent(peer -> peer.requestRefused(refusal));
         }
@@ -211,7 +212,7 @@ public final class AdmissionCheck {
     private Refusal selfWiped(long toIncarnation) {
         Refusal refusal = Refusal.wiped(self.id(), toIncarnation, self.incarnation());
         // A node that knows no peers yet sends nothing, so it would not learn of the refusal otherwise.
-        if (!isWarned.getAndSet(true)) {
+        if (!self.isReported(refusal) && !isWarned.getAndSet(true)) {
             logger.warn("refuses what its peers send reason=\"{}\"", refusal.message());
         }
         return refusal;

@@ -5,11 +5,14 @@ import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.http.codec.Refusal;
 import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /**
  * Builds the handshake headers of this node's messages: its identity, the run id of its process, its address, the id of its
@@ -27,6 +30,8 @@ public final class LocalHandshake {
     private volatile long logId;
     private volatile long firstIndex = 1;
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
+    private volatile BiConsumer<NodeId, Refusal> onRefusal = (peer, refusal) -> {};
+    private volatile Set<String> reportedCodes = Set.of();
     private volatile boolean isRecovered;
     private volatile boolean hasLeader;
     private volatile String clusterName = "";
@@ -112,6 +117,23 @@ public final class LocalHandshake {
     public boolean hasCommittedOtherLog(long id) {
         long committed = logId;
         return id != 0 && committed != 0 && id != committed;
+    }
+
+    /** Hands the refusals with these codes to a listener, which logs them in place of the transport. */
+    public void onRefusal(Set<String> codes, BiConsumer<NodeId, Refusal> listener) {
+        onRefusal = listener;
+        reportedCodes = codes;
+    }
+
+    public boolean isReported(Refusal refusal) {
+        return reportedCodes.contains(refusal.code());
+    }
+
+    /** Reports that this node has refused a peer, or that the peer has refused it. */
+    public void refused(NodeId peer, Refusal refusal) {
+        if (isReported(refusal)) {
+            onRefusal.accept(peer, refusal);
+        }
     }
 
     public void clusterName(String ofCluster) {

@@ -67,6 +67,7 @@ public final class Peer implements KnownPeer, PeerListener {
         this.destination = destination;
         this.resolver = new AddressResolver(destination.address(), network.nanoTime());
         this.health = new PeerHealth(self.name(), id, destination.address(), shared.mayLog());
+        health.skipReported(self::isReported);
         this.sender = new PeerSender(id, destination, self, shared.sending(), this);
     }
 
@@ -278,6 +279,7 @@ public final class Peer implements KnownPeer, PeerListener {
 
     private void refused(Refusal refusal, long startedNanos) {
         health.refused(refusal, network.nanoTime());
+        self.refused(id, refusal);
         refusal.evidence().ifPresent(this::report);
         sender.endBackoff();
         if (refusal.code().equals(Refusal.COPIED)) {
@@ -289,6 +291,7 @@ public final class Peer implements KnownPeer, PeerListener {
     }
 
     private void responseRefused(Refusal refusal) {
+        self.refused(id, refusal);
         health.responseRefused(refusal, network.nanoTime());
         sender.endBackoff();
     }

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ public final class PeerHealth {
     private final NodeId id;
     private final BooleanSupplier mayLog;
     private final Map<String, Long> warnedNanos = new HashMap<>();
+    private Predicate<Refusal> isReported = refusal -> false;
     private URI url;
     private Reachability reach = Reachability.UNKNOWN;
     private Reachability logged = Reachability.UNKNOWN;
@@ -57,6 +59,11 @@ public final class PeerHealth {
         this.self = self;
         this.id = id;
         this.url = url;
+    }
+
+    /** Sets which refusals the member logs itself. */
+    synchronized void skipReported(Predicate<Refusal> condition) {
+        isReported = condition;
     }
 
     public synchronized Report report() {
@@ -164,7 +171,9 @@ public final class PeerHealth {
     /** Records that a request of the peer was refused here; warns once in a while. */
     synchronized void requestRefused(Refusal refusal, long now) {
         requestRefused = refusal;
-        if (lastRefusal == null && (requestRefusedNanos == null || now - requestRefusedNanos >= REPEAT_NANOS)) {
+        if (lastRefusal == null
+                && !isReported.test(refusal)
+                && (requestRefusedNanos == null || now - requestRefusedNanos >= REPEAT_NANOS)) {
             requestRefusedNanos = now;
             logWarning("{} refuses peer={} url={} reason=\"{}\"", self, label(), url, refusal.message());
         }
@@ -174,7 +183,7 @@ public final class PeerHealth {
         markReachable(now);
         lastRefusal = refusal;
         Long warned = warnedNanos.get(refusal.code());
-        if (warned != null && now - warned < REPEAT_NANOS) {
+        if (isReported.test(refusal) || (warned != null && now - warned < REPEAT_NANOS)) {
             return;
         }
         if (warnedNanos.size() >= MAX_CAUSES) {

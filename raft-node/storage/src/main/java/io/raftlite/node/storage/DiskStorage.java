@@ -6,6 +6,7 @@ import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.common.BlockInput;
 import io.raftlite.common.BlockOutput;
+import io.raftlite.driver.FileChecks;
 import io.raftlite.driver.MemberStorage;
 import io.raftlite.driver.SnapshotStream;
 import io.raftlite.replica.Replica;
@@ -32,8 +33,24 @@ public final class DiskStorage implements MemberStorage {
 
     /** Returns the storage in a directory of one member, which is created if it does not exist. */
     public static MemberStorage.Opener in(Path directory) {
-        return (cluster, self, initial) -> new DiskStorage(
-                DataDirectory.open(directory, new Birth(cluster, cluster, self, initial), self.value(), TAIL_BYTES));
+        return (cluster, self, initial) -> {
+            try {
+                Birth birth = new Birth(cluster, cluster, self, initial);
+                return new DiskStorage(DataDirectory.open(directory, birth, self.value(), TAIL_BYTES));
+            } catch (StorageException refused) {
+                throw new StorageException(StorageErrors.forDriver(String.valueOf(refused.getMessage())), refused);
+            }
+        };
+    }
+
+    /** For this library only: returns the storage in the open directory of a node's group. */
+    public static MemberStorage of(DataDirectory data) {
+        return new DiskStorage(data);
+    }
+
+    @Override
+    public FileChecks checks() {
+        return new DirectoryChecks(data);
     }
 
     @Override

@@ -22,6 +22,18 @@ final class StorageErrors {
                 "cannot use the data directory " + directory + ": " + reason(directory, failure), failure);
     }
 
+    /** Rewords the refusal of a directory for a {@code ReplicaDriver}, which has no flags and no command line. */
+    static String forDriver(String refusal) {
+        return refusal.replace(
+                        StorageException.REMEDY,
+                        "; keep this directory; remove the member at the leader, start it with join() on an empty one,"
+                                + " and add it again")
+                .replace("--data, --id, --port or --advertise", "the directory, or the id of the member")
+                .replace("--peers or --cluster", "the list of founders or cluster(…)")
+                .replace(" with --data", " in DiskStorage.in(…)")
+                .replace("correct --data", "correct the path in DiskStorage.in(…)");
+    }
+
     private static String reason(Path directory, IOException failure) {
         if (failure instanceof StorageException sentence) {
             return String.valueOf(sentence.getMessage());

@@ -1,0 +1,97 @@
+package io.raftlite.driver;
+
+import io.raftlite.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Tells a program which leader its member knows. Thread-safe. */
+final class LeaderChanges {
+
+    /** One call runs at a time, and then gets the latest leader, so a listener that blocks makes nothing pile up. */
+    private final class Subscription {
+        private final Consumer<NodeId> listener;
+        private long notifiedChange = -1;
+        private boolean isScheduled;
+
+        Subscription(Consumer<NodeId> listener) {
+            this.listener = listener;
+        }
+
+        void scheduleIfDue() {
+            synchronized (LeaderChanges.this) {
+                if (isScheduled || notifiedChange == changes) {
+                    return;
+                }
+                isScheduled = true;
+            }
+            callbacks.execute(this::run);
+        }
+
+        private void run() {
+            NodeId now;
+            synchronized (LeaderChanges.this) {
+                now = leader;
+                notifiedChange = changes;
+            }
+            try {
+                listener.accept(now);
+            } finally {
+                synchronized (LeaderChanges.this) {
+                    isScheduled = false;
+                }
+                scheduleIfDue();
+            }
+        }
+    }
+
+    private final Executor callbacks;
+    private final List<Subscription> subscriptions = new ArrayList<>();
+
+    private volatile NodeId leader = NodeId.NONE;
+    private long changes;
+
+    /** Complete while a leader is known. */
+    private CompletableFuture<NodeId> known = new CompletableFuture<>();
+
+    LeaderChanges(Executor callbacks) {
+        this.callbacks = callbacks;
+    }
+
+    /** Takes the leader after a step. */
+    void follow(NodeId now) {
+        if (now.equals(leader)) {
+            return;
+        }
+        CompletableFuture<NodeId> awaited;
+        List<Subscription> all;
+        synchronized (this) {
+            if (!leader.isNone()) {
+                known = new CompletableFuture<>();
+            }
+            leader = now;
+            changes++;
+            awaited = known;
+            all = List.copyOf(subscriptions);
+        }
+        if (!now.isNone()) {
+            awaited.complete(now);
+        }
+        all.forEach(Subscription::scheduleIfDue);
+    }
+
+    /** Returns what completes on the loop when a leader is known. */
+    synchronized CompletableFuture<NodeId> known() {
+        return known;
+    }
+
+    void subscribe(Consumer<NodeId> listener) {
+        Subscription subscription = new Subscription(listener);
+        synchronized (this) {
+            subscriptions.add(subscription);
+        }
+        subscription.scheduleIfDue();
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftlite.driver;
+
+import io.raftlite.Clock;
+import io.raftlite.Configuration;
+import io.raftlite.Message;
+import io.raftlite.RaftConfig;
+import io.raftlite.Status;
+import io.raftlite.Transport;
+import io.raftlite.bootstrap.MemberBootstrap;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.SnapshotFetcher;
+import io.raftlite.replica.StateMachine;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Makes a member of a storage, a loop and a state machine. A {@link ReplicaDriver} and each group of a node are assembled here, so a
+ * guard that is added here reaches both. For this library only.
+ *
+ * <pre>
+ *   the storage ─► incarnation, joined, wiped, lost indexes ─► Replica
+ *   each message ─► the bootstrap rule ─► Replica
+ *   each second ─► {@link #checkFiles} ─► a new snapshot, if the last one is damaged or has failed
+ * </pre>
+ */
+public final class MemberAssembly {
+
+    /**
+     * What the owner of a member supplies.
+     *
+     * @param settings without the incarnation and {@code joined}, which the storage has
+     * @param initial the founders; empty for a member that has joined
+     */
+    public record Parts(
+            RaftConfig settings,
+            Configuration initial,
+            MemberStorage storage,
+            StateMachine machine,
+            Transport transport,
+            SnapshotFetcher fetcher,
+            MemberBootstrap.Host host,
+            Replica.Options options) {}
+
+    /** Where a member runs; see {@link Replica.Workers}. */
+    public record Threads(ReplicaLoop loop, Executor applier, Executor completer, Clock clock) {}
+
+    private final ReplicaLoop loop;
+    private final Replica replica;
+    private final MemberBootstrap bootstrap;
+    private final FileChecks files;
+    private final FileMonitor monitor;
+
+    private volatile Optional<String> snapshotFailure = Optional.empty();
+
+    /** Assembles the member. It runs from {@link #start} on. */
+    public MemberAssembly(Parts parts, Threads threads) {
+        MemberStorage storage = parts.storage;
+        RaftConfig config = parts.settings;
+        this.loop = threads.loop;
+        this.replica = new Replica(
+                config,
+                storage.recovered(),
+                parts.transport,
+                threads.clock,
+                storage.log(),
+                parts.fetcher,
+                parts.machine,
+                new Replica.Workers(loop, threads.applier, threads.completer),
+                parts.options);
+        storage.skipLostEntries(replica);
+        MemberBootstrap.Settings settings =
+                new MemberBootstrap.Settings(config, parts.initial, storage.isWiped(), parts.options.lines());
+        this.bootstrap = new MemberBootstrap(settings, parts.host, effectsOn(storage), replica, threads.clock);
+        this.files = storage.checks();
+        this.monitor = new FileMonitor(config.name(), files, loop, threads.clock);
+    }
+
+    /**
+     * Adds to the settings of a member what its storage knows.
+     *
+     * @param initial the founders; empty for a member that has joined
+     */
+    public static RaftConfig.Builder identify(
+            RaftConfig.Builder settings, MemberStorage storage, Configuration initial) {
+        return settings.incarnation(storage.incarnation())
+                .joined(initial.members().isEmpty());
+    }
+
+    private MemberBootstrap.Effects effectsOn(MemberStorage storage) {
+        return new MemberBootstrap.Effects() {
+            @Override
+            public void release(Message message) {
+                loop.receive(message);
+            }
+
+            @Override
+            public void markWiped(String reason) throws IOException {
+                storage.markWiped(reason);
+            }
+
+            @Override
+            public void condemn(String reason) {
+                storage.condemn(reason);
+            }
+        };
+    }
+
+    /** Publishes the first status, and starts the loop. */
+    public void start() {
+        loop.publish(replica.status());
+        loop.start(replica, this);
+    }
+
+    /** Returns the replica; after the start, only for the loop. */
+    public Replica replica() {
+        return replica;
+    }
+
+    /** Returns what executes the bootstrap rule; after the start, only for the loop. */
+    public MemberBootstrap bootstrap() {
+        return bootstrap;
+    }
+
+    /** Returns whether a message may reach the replica. Called in a step. */
+    boolean passes(Message message) {
+        return bootstrap.passes(message);
+    }
+
+    /** Takes the status after a step, before it is published. */
+    void stepped(Status status) {
+        bootstrap.follow(status);
+        if (!replica.snapshotFailure().equals(snapshotFailure)) {
+            snapshotFailure = replica.snapshotFailure();
+        }
+    }
+
+    /** Returns {@link Replica#snapshotFailure} after the last step. */
+    public Optional<String> snapshotFailure() {
+        return snapshotFailure;
+    }
+
+    public FileChecks files() {
+        return files;
+    }
+
+    /**
+     * Verifies the next part of the files, and repairs the snapshot. Returns about how many bytes that reads. It blocks, and one thread at
+     * a time calls it, about once a second.
+     */
+    public long checkFiles() {
+        return loop.isRunning() ? monitor.step(snapshotFailure.isPresent()) : 0;
+    }
+}
