@@ -1,6 +1,7 @@
 package io.raftlite.bootstrap;
 
 import io.raftlite.Clock;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -14,8 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * Keeps the latest evidence about the other nodes, and lets an election among empty logs through only if the {@link BootstrapRule}
- * allows it. It delays or drops the messages of that election, which the protocol always tolerates. All others pass, so a founder
- * with first entries can still win. Not thread-safe.
+ * allows it. It delays or drops the messages of that election, which the protocol always tolerates. A founder with first entries can
+ * still win, once no founder is missing. Not thread-safe.
  */
 public final class BootstrapGuard {
 
@@ -111,12 +112,12 @@ public final class BootstrapGuard {
 
     /** Returns whether a message may reach the replica now. If not, it is dropped, or released later. */
     public boolean passes(Message message) {
-        return emptyIndex == NOT_EMPTY || !isOfEmptyElection(message) || passesElection(message);
+        return emptyIndex == NOT_EMPTY || !isOfElection(message) || passesElection(message);
     }
 
     private boolean passesElection(Message message) {
         decide();
-        if (allowsElection()) {
+        if (allows(message)) {
             return true;
         }
         NodeId sender = message.envelope().from();
@@ -132,15 +133,30 @@ public final class BootstrapGuard {
     }
 
     /** A pre-vote for term 0 is never granted, so it only asks for a response. */
-    private boolean isOfEmptyElection(Message message) {
-        if (message instanceof Message.PreVoteRequest request) {
-            return request.term() > 0 && request.lastLog().index() == emptyIndex;
-        }
-        if (message instanceof Message.VoteRequest request) {
-            return request.lastLog().index() == emptyIndex;
-        }
-        return (message instanceof Message.PreVoteResponse preVote && preVote.granted())
+    private static boolean isOfElection(Message message) {
+        return (message instanceof Message.PreVoteRequest && message.term() > 0)
+                || message instanceof Message.VoteRequest
+                || (message instanceof Message.PreVoteResponse preVote && preVote.granted())
                 || (message instanceof Message.VoteResponse vote && vote.granted());
+    }
+
+    private boolean allows(Message ofElection) {
+        long candidateIndex = ofElection instanceof Message.PreVoteRequest preVote
+                ? preVote.lastLog().index()
+                : ofElection instanceof Message.VoteRequest vote
+                        ? vote.lastLog().index()
+                        : emptyIndex;
+        if (candidateIndex == emptyIndex) {
+            return allowsElection();
+        }
+        // The protocol refuses a candidate that has recorded another disk.
+        boolean hasRecordedDisk = ofElection
+                        .envelope()
+                        .handshake()
+                        .map(Handshake::peerIncarnation)
+                        .orElse(0L)
+                != 0;
+        return hasRecordedDisk || decision.allowsVoteForEntries();
     }
 
     /** The protocol enforces the permit itself, and says why it refuses a vote. */
@@ -157,7 +173,7 @@ public final class BootstrapGuard {
         if (held.isEmpty() || awaitsResponses()) {
             return;
         }
-        List<Message> released = allowsElection() ? List.copyOf(held.values()) : List.of();
+        List<Message> released = held.values().stream().filter(this::allows).toList();
         held.clear();
         released.forEach(release);
     }

@@ -22,10 +22,17 @@ import java.util.function.Predicate;
  * <p>The first row that holds decides. {@code members.md} has the rows as a table, which a test compares with this class.
  *
  * <p><b>Why {@link Bootstrap#ALL} is safe in a partition.</b> A majority of the founders has stored the first acknowledged command,
- * and a second log needs the votes of an empty majority. So one of its voters has lost its disk since that command. That voter has
- * then asked every founder, so it votes only if none of them has the log any more. Only responses show that a node is empty, never
- * its requests, because a late request may be older than the disk that receives it. A candidate with first entries starts no second log,
- * so the rule lets it win; {@code MembershipChanger} says what a disk that is lost before it was recorded can do then.
+ * and refuses any other log. So a second log needs the vote of a founder that has lost its disk since. That voter waits for the
+ * response of every founder, also if the candidate has first entries:
+ *
+ * <pre>
+ *   A   y         has won the first election, and stopped before it sent its entry
+ *   B   x 1 1     was elected by C, and is down
+ *   C   empty     has lost its disk; its vote would let y grow beside x
+ * </pre>
+ *
+ * <p>A founder that has the log then keeps the voter from bootstrapping, or marks its disk as wiped. Only responses show that a node is
+ * empty, never its requests, because a late request may be older than the disk that receives it.
  *
  * <p><b>A sole founder has nobody to ask.</b> It may have begun before the first call of a member, and then halts. But a log that is
  * meant to replace another one must survive an old node that boots once, so it halts only for a cluster that has a leader.
@@ -81,10 +88,14 @@ public final class BootstrapRule {
         }
         List<NodeId> recovered = nodes(node -> node.kind() == Kind.RECOVERED_LOG && !node.isOfSameCluster());
         if (!recovered.isEmpty()) {
-            return new Decision(Reason.RECOVERED_CLUSTER, recovered, self.origin() == Origin.NOTHING);
+            return new Decision(Reason.RECOVERED_CLUSTER, recovered, true);
         }
         if (!witnesses.isEmpty() || self.isWiped()) {
             return new Decision(Reason.WIPED, witnesses, true);
+        }
+        List<NodeId> missing = awaited(Evidence::isUnknown);
+        if (self.policy() == Bootstrap.ALL && !missing.isEmpty()) {
+            return Decision.of(Reason.FOUNDER_MISSING, missing);
         }
         List<NodeId> running = nodes(node -> node.hasLog() && node.isOfSameCluster() && node.hasLeader());
         if (!running.isEmpty()) {
@@ -103,10 +114,6 @@ public final class BootstrapRule {
         List<NodeId> withBackup = nodes(node -> node.kind() == Kind.BACKUP);
         if (!withBackup.isEmpty() && (needsAll || self.origin() != Origin.BACKUP)) {
             return Decision.of(Reason.BACKUP_ELSEWHERE, withBackup);
-        }
-        List<NodeId> missing = awaited(Evidence::isUnknown);
-        if (needsAll && !missing.isEmpty()) {
-            return Decision.of(Reason.FOUNDER_MISSING, missing);
         }
         List<NodeId> silent = awaited(node -> node.kind() == Kind.NO_RESPONSE);
         if (!silent.isEmpty()) {

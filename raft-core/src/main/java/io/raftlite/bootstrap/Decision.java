@@ -27,9 +27,16 @@ public record Decision(Reason reason, List<NodeId> nodes, boolean marksWiped) {
         return reason.action();
     }
 
+    /**
+     * Returns whether an empty founder may vote for a candidate that has entries, and has not recorded this disk. While a founder is
+     * missing, those entries may be the beginning of a second log.
+     */
+    public boolean allowsVoteForEntries() {
+        return reason != Reason.FOUNDER_MISSING;
+    }
+
     /** Returns the reason as a clause that can follow "because". */
     public String describe() {
-        List<String> ids = nodes.stream().map(NodeId::value).toList();
-        return reason.describe(ids.isEmpty() ? "a member" : String.join(" and ", ids));
+        return reason.describe(nodes.stream().map(NodeId::value).toList());
     }
 }

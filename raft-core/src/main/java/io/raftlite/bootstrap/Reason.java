@@ -1,22 +1,23 @@
 package io.raftlite.bootstrap;
 
+import java.util.List;
 import java.util.Locale;
 
 /** The rows of the {@link BootstrapRule}, in the order in which it tries them. */
 public enum Reason {
-    SECOND_LOG(Action.HALT, "%s knows this node with another disk"),
+    SECOND_LOG(Action.HALT, "knows", "know", "this node with another disk"),
     MEMBER(Action.JOIN, "it has a log, or was started to join one"),
-    LOST_NODE_HAS_LOG(Action.WAIT, "%s responds with data"),
-    LOST_NODE_STARTING(Action.WAIT, "%s runs, and has not said whether it has data"),
+    LOST_NODE_HAS_LOG(Action.WAIT, "responds", "respond", "with data"),
+    LOST_NODE_STARTING(Action.WAIT, "has", "have", "started, and not opened the data yet"),
     LOST_NODES_GONE(Action.BOOTSTRAP, "no lost node responds with data"),
-    OUTDATED_BACKUP(Action.HALT, "%s knows this node with another disk"),
-    RECOVERED_CLUSTER(Action.JOIN, "%s has recovered the cluster"),
-    WIPED(Action.WAIT, "%s knows this node with another disk"),
-    RUNNING_CLUSTER(Action.JOIN, "%s has the log and a leader"),
-    LOG_ELSEWHERE(Action.WAIT, "%s has data of a cluster with this name"),
-    BACKUP_ELSEWHERE(Action.WAIT, "%s begins with a backup that this node lacks"),
-    FOUNDER_MISSING(Action.WAIT, "all founders must respond, and %s has not"),
-    NO_RESPONSE_YET(Action.WAIT, "%s has not responded yet"),
+    OUTDATED_BACKUP(Action.HALT, "knows", "know", "this node with another disk"),
+    RECOVERED_CLUSTER(Action.JOIN, "has", "have", "recovered the cluster"),
+    WIPED(Action.WAIT, "knows", "know", "this node with another disk"),
+    FOUNDER_MISSING(Action.WAIT, "has", "have", "not responded as a founder"),
+    RUNNING_CLUSTER(Action.JOIN, "has", "have", "the log and a leader"),
+    LOG_ELSEWHERE(Action.WAIT, "has", "have", "data of a cluster with this name"),
+    BACKUP_ELSEWHERE(Action.WAIT, "begins", "begin", "with a backup that this node lacks"),
+    NO_RESPONSE_YET(Action.WAIT, "has", "have", "not responded yet"),
     NO_PERMIT(Action.WAIT, "the catalog has not permitted it"),
     NO_DATA(Action.BOOTSTRAP, "no node responds with data");
 
@@ -24,7 +25,7 @@ public enum Reason {
     public enum Action {
         /** It takes part in the first election of a log, or applies its plan. */
         BOOTSTRAP,
-        /** It starts no log now, and keeps asking. It still votes for a candidate that has entries. */
+        /** It starts no log now, and keeps asking. See {@link Decision#allowsVoteForEntries} for other votes. */
         WAIT,
         /** It starts no log, and follows one that exists. */
         JOIN,
@@ -33,10 +34,18 @@ public enum Reason {
     }
 
     private final Action action;
+    private final String verbOfOne;
+    private final String verbOfMany;
     private final String text;
 
-    Reason(Action action, String text) {
+    Reason(Action action, String clause) {
+        this(action, "", "", clause);
+    }
+
+    Reason(Action action, String verbOfOne, String verbOfMany, String text) {
         this.action = action;
+        this.verbOfOne = verbOfOne;
+        this.verbOfMany = verbOfMany;
         this.text = text;
     }
 
@@ -58,7 +67,12 @@ public enum Reason {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    String describe(String nodes) {
-        return text.replace("%s", nodes);
+    /** @param nodes empty if it is not known any more which node gave the reason */
+    String describe(List<String> nodes) {
+        if (verbOfOne.isEmpty()) {
+            return text;
+        }
+        String subject = nodes.isEmpty() ? "a member" : String.join(" and ", nodes);
+        return subject + " " + (nodes.size() > 1 ? verbOfMany : verbOfOne) + " " + text;
     }
 }

@@ -166,17 +166,15 @@ class BootstrapRuleTest {
     void a_waiting_founder_names_only_the_founders_that_are_missing() {
         Decision decision = BootstrapRule.decide(LocalState.empty(ALL, List.of(B, C)), Map.of(B, EMPTY));
 
-        assertThat(decision.describe()).isEqualTo("all founders must respond, and C has not");
+        assertThat(decision.describe()).isEqualTo("C has not responded as a founder");
     }
 
     @Test
     void a_founder_with_a_backup_is_not_marked_by_the_cluster_that_it_replaces() {
         LocalState restoring = new LocalState(Stage.EMPTY, Origin.BACKUP, MAJORITY, List.of(B, C), false, true);
 
-        for (Kind kind : List.of(Kind.LOG, Kind.RECOVERED_LOG)) {
-            Decision decision = BootstrapRule.decide(restoring, Map.of(B, new Evidence(kind, false, true, true, "")));
+        Decision decision = BootstrapRule.decide(restoring, Map.of(B, Evidence.ofLog(false, true, true)));
 
-            assertThat(decision.marksWiped()).isFalse();
-        }
+        assertThat(decision).isEqualTo(new Decision(Reason.LOG_ELSEWHERE, List.of(B), false));
     }
 }

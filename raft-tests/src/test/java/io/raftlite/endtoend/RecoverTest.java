@@ -2,6 +2,7 @@ package io.raftlite.endtoend;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -517,11 +518,10 @@ class RecoverTest {
         stop("B");
 
         start("A,C");
-        awaitCondition("A", root, "founder-missing: all founders must respond, and B has not");
-        awaitCondition("C", root, "founder-missing: all founders must respond, and B has not");
+        awaitCondition("A", root, "founder-missing: B has not responded as a founder");
+        awaitCondition("C", root, "founder-missing: B has not responded as a founder");
         assertThat(admin().examine().findings())
-                .anyMatch(
-                        finding -> finding.isProblem() && finding.what().contains("at A and C, because all founders"));
+                .anyMatch(finding -> finding.isProblem() && finding.what().contains("at A and C, because B has not"));
 
         start("B");
         awaitCondition("A", root, "recovered-elsewhere: B has recovered the cluster");
@@ -591,6 +591,56 @@ class RecoverTest {
 
         assertThatThrownBy(() -> plain.get("A").stopped().get(1, MINUTES))
                 .hasMessageContaining("knows this node with another disk");
+    }
+
+    @Test
+    void a_member_starts_although_its_contact_has_begun_from_a_backup_and_helps_to_halt_it() throws Exception {
+        found("A");
+        Map<String, URI> alone = new TreeMap<>(addresses);
+        hosts.reserve("B", "C");
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        plain.put("C", RaftNode.start(joining("C", "A")));
+        awaitVoters("B", "", "A,B,C");
+        awaitVoters("C", "", "A,B,C");
+        stop("A,B,C");
+        wipe("A");
+        plain.put(
+                "A",
+                RaftNode.start(NodeConfig.builder("raft", "A", alone)
+                        .data(directory.resolve("A"))
+                        .restore(BACKUP)
+                        .build()));
+        catchUp("A", "");
+
+        plain.put("B", RaftNode.start(joining("B", "A")));
+        plain.put("C", RaftNode.start(joining("C", "A")));
+
+        assertThatThrownBy(() -> plain.get("A").stopped().get(1, MINUTES))
+                .hasMessageContaining("knows this node with another disk");
+    }
+
+    @Test
+    void a_fixed_group_that_the_catalog_lists_at_all_founders_waits_for_all() throws Exception {
+        hasGroups = true;
+        flags = builder -> builder.bootstrap(Bootstrap.ALL);
+        found("A,B,C");
+        List.of("A", "B", "C").forEach(id -> assertThatCode(() -> hosts.get(id).store("orders"))
+                .doesNotThrowAnyException());
+        catchUp("B", "orders");
+        await().atMost(WAIT)
+                .until(() -> new NodeInternals(hosts.get("A"))
+                                .catalog()
+                                .nodesWithFixed("orders")
+                                .size()
+                        == 3);
+        stop("A,B,C");
+        for (String id : List.of("A", "C")) {
+            Files.move(directory.resolve(id + "/groups/orders"), directory.resolve(id + "-lost"));
+            start(id);
+            hosts.get(id).store("orders");
+        }
+
+        awaitCondition("A", "orders", "founder-missing: B has not responded as a founder");
     }
 
     @Test

@@ -47,7 +47,15 @@ final class BootstrapMutants {
                                 "awaited(Evidence::isUnknown)",
                                 "awaited(node -> node.isUnknown() && node.kind() != Kind.UNREACHABLE)",
                                 "one log")
-                        .in("a recovery, all"));
+                        .in("a recovery, all"),
+                new Mutant(
+                        "first entries win although a founder is missing",
+                        "bootstrap/Decision.java",
+                        "return reason != Reason.FOUNDER_MISSING;",
+                        "return true;",
+                        "one log",
+                        Mutant.Finder.BOOTSTRAP,
+                        "disks are lost from the start, all"));
     }
 
     private static Mutant of(String name, String old, String replacement, String breaks) {

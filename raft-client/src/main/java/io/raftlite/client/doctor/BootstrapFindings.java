@@ -32,6 +32,16 @@ final class BootstrapFindings {
         return findings;
     }
 
+    /** Returns what to add to the problem of a node of another cluster id, if it is only waiting to begin that cluster. */
+    static String suffix(StatusReport foreign) {
+        return foreign.response().conditions().stream()
+                .filter(condition -> condition.is(ConditionCode.BOOTSTRAP_BLOCKED))
+                .map(condition -> ", and waits, because " + condition.detail()
+                        + " (in a restore node by node, just continue with the next founder)")
+                .findFirst()
+                .orElse("");
+    }
+
     private static String advice(Condition condition, String node) {
         return condition.is(ConditionCode.FOUNDER_MISSING)
                 ? "start every founder, on an empty directory if its disk is lost"

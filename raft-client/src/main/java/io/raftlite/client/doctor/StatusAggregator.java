@@ -116,7 +116,8 @@ public final class StatusAggregator {
         all.stream()
                 .filter(report -> !reports.contains(report))
                 .map(report -> NodeStatuses.known(
-                        NodeStatuses.unreachable(report.url(), foreign(report) + report.clusterId()),
+                        NodeStatuses.unreachable(
+                                report.url(), foreign(report) + report.clusterId() + BootstrapFindings.suffix(report)),
                         report.id(),
                         report.name(),
                         false))

@@ -190,6 +190,15 @@ public final class NodeBootstrap {
         }
         Optional<Birth> there = ask(config, peers);
         if (there.isPresent() && !there.get().cluster().equals(known.cluster())) {
+            if (there.get().clusterName().equals(known.clusterName()) && isContactMember(config)) {
+                // Only a leader halts a founder that has started from a backup, and this node may be needed to elect
+                // one.
+                logger.warn(
+                        "{} [MEMBER] continues in the cluster of its data, although its member at {} has begun another one",
+                        config.name(),
+                        config.join().get());
+                return known;
+            }
             throw new NodeException("--join: " + config.join().get() + " belongs to cluster '"
                     + there.get().clusterName() + "', but " + config.data() + " holds the data of node "
                     + known.self() + " of cluster '" + known.clusterName()
@@ -204,6 +213,18 @@ public final class NodeBootstrap {
                     config.join().get());
         }
         return known;
+    }
+
+    /** Returns whether the node in {@code --join} has the address of a member in the data. */
+    private static boolean isContactMember(NodeConfig config) throws NodeException {
+        try (OfflineData data = OfflineData.open(config.data())) {
+            return data.state().stream()
+                    .flatMap(log -> DirectoryRecovery.latest(log).members().stream())
+                    .anyMatch(member -> Addresses.isSamePort(
+                            URI.create(member.address()), config.join().orElseThrow()));
+        } catch (IOException refused) {
+            throw StartFailures.of(refused);
+        }
     }
 
     /**

@@ -69,6 +69,11 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
                     .toList();
         }
 
+        /** Returns whether all these nodes have registered a fixed group. */
+        public boolean isFixedAt(String group, List<String> ids) {
+            return ids.stream().map(nodes::get).allMatch(node -> node != null && node.hasFixed(group));
+        }
+
         /** Returns whether a group of the catalog has this name, or a deleted one that may still serve. */
         boolean isTaken(String group) {
             return groups.containsKey(group) || mayServeDeleted(group);

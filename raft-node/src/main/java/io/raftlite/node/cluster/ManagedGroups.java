@@ -28,6 +28,7 @@ import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
+import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
@@ -446,7 +447,12 @@ public final class ManagedGroups implements LocalGroups {
 
     @Override
     public void permitFounding(String group, boolean isPermitted) {
-        groups.find(group).ifPresent(found -> found.engine().bootstrap().permit(isPermitted));
+        groups.find(group).ifPresent(found -> {
+            List<String> founders = found.status().configuration().voters().stream()
+                    .map(Copy::nodeOf)
+                    .toList();
+            found.engine().bootstrap().permit(isPermitted, catalog().state().isFixedAt(group, founders));
+        });
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.protocol.BackupHeader;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +46,12 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     private final boolean hasDirectory;
     private final EventLoop loop;
     private final HttpTransport transport;
+    private final AtomicBoolean isAsking = new AtomicBoolean();
 
     private @Nullable MemberBootstrap member;
     private boolean hasLog;
     private volatile boolean isPermitted;
+    private volatile boolean isListedAtAll;
     private volatile @Nullable Decision decision;
 
     EngineBootstrap(
@@ -103,8 +106,13 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         return isPermitted;
     }
 
-    /** Gives or takes the catalog's permit. */
-    public void permit(boolean permitted) {
+    /**
+     * Gives or takes the catalog's permit.
+     *
+     * @param isListedAtAll whether every founder has registered this fixed group, so that it is not just being added
+     */
+    public void permit(boolean permitted, boolean isListedAtAll) {
+        this.isListedAtAll = isListedAtAll;
         isPermitted = permitted;
         loop.execute(() -> member().permit(isPermitted));
     }
@@ -117,11 +125,33 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     @Override
     public void onCall(NodeId caller, Evidence evidence) {
         loop.execute(() -> member().onCall(caller, evidence));
+        if (evidence.knowsOtherDisk()
+                && !evidence.hasLeader()
+                && birth.initial().members().size() == 1) {
+            askForLeader(caller, evidence);
+        }
+    }
+
+    /** A sole founder from a backup halts only for a cluster with a leader, and the headers of release 1.4 do not show one. */
+    private void askForLeader(NodeId caller, Evidence evidence) {
+        if (isAsking.getAndSet(true)) {
+            return;
+        }
+        host.background().execute(() -> {
+            try {
+                if (host.hasLeader(evidence.address())) {
+                    Evidence led = Evidence.ofLog(evidence.isOfSameCluster(), true, true);
+                    onCall(caller, led.at(evidence.address()));
+                }
+            } finally {
+                isAsking.set(false);
+            }
+        });
     }
 
     @Override
     public Bootstrap policy() {
-        return host.bootstrap(config);
+        return host.bootstrap(config, isListedAtAll);
     }
 
     @Override
@@ -163,9 +193,12 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
                         + " have the data; " + giveUp;
             case BACKUP_ELSEWHERE -> "start every founder with the same --restore and an empty --data";
             default ->
-                "a founder that has only started late catches up by itself; if a majority has lost its data, recover"
-                        + " the cluster with the members that have it; for a new cluster, stop the old nodes, or give it"
-                        + " another --cluster name";
+                config.restoredCluster().isPresent()
+                        ? "to replace that cluster, restart its founders with the same --restore and an empty --data, and stop"
+                                + " its other nodes; else start this node with --join and an empty --data"
+                        : "a founder that has only started late catches up by itself; if a majority has lost its data, recover"
+                                + " the cluster with the members that have it; for a new cluster, stop the old nodes, or give it"
+                                + " another --cluster name";
         };
     }
 

@@ -19,8 +19,15 @@ public interface EngineHost {
     /** Returns whether the catalog runs here, which then permits the founding of every other log. */
     boolean hasCatalog();
 
-    /** Returns whose responses the founders of a group need now. */
-    Bootstrap bootstrap(EngineSettings group);
+    /**
+     * Returns whose responses the founders of a group need now.
+     *
+     * @param isListedAtAll whether the catalog lists the group as a fixed one at all its founders
+     */
+    Bootstrap bootstrap(EngineSettings group, boolean isListedAtAll);
+
+    /** Returns whether the member at an address knows a leader; blocks. */
+    boolean hasLeader(String member);
 
     /** Called once when a group has a committed log. */
     void hasLog(EngineSettings group);

@@ -307,12 +307,21 @@ public final class NodeHost implements EngineHost, AutoCloseable {
      * cluster, and must not wait for a founder that is down or was replaced. The catalog knows whether one of its groups has begun.
      */
     @Override
-    public Bootstrap bootstrap(EngineSettings group) {
+    public Bootstrap bootstrap(EngineSettings group, boolean isListedAtAll) {
         boolean isAddedLater = group.group().type() == GroupSpec.Type.FIXED
+                && !isListedAtAll
                 && nodesOfLogs.containsAll(group.members().keySet());
         return isAddedLater || group.group().isRunTime()
                 ? Bootstrap.MAJORITY
                 : config.settings().bootstrap();
+    }
+
+    @Override
+    public boolean hasLeader(String member) {
+        return security.peers()
+                .tryStatus(member)
+                .flatMap(report -> report.status().leader())
+                .isPresent();
     }
 
     @Override

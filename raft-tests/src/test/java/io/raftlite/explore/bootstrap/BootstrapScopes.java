@@ -39,6 +39,9 @@ public final class BootstrapScopes {
             .runningWith(Flags.RESTORE)
             .startingWith(Flags.USUAL, Flags.RESTORE);
 
+    private static final BootstrapScope FIRST_START_FROM_BACKUP =
+            BootstrapScope.of("a first start, some with a backup", 3, 3).startingWith(Flags.USUAL, Flags.RESTORE);
+
     private BootstrapScopes() {}
 
     static List<BootstrapScope> quick() {
@@ -60,7 +63,8 @@ public final class BootstrapScopes {
                 JOINED.upTo(3, WIPE).upTo(1, RECOVER, STOP),
                 SOLE_FOUNDER.upTo(1, WIPE, STOP, RESTORE, DELAY),
                 GROWING.upTo(3, JOIN).upTo(1, CUT, STOP, RECOVER),
-                FROM_BACKUP.upTo(2, WIPE).upTo(1, CUT));
+                FROM_BACKUP.upTo(2, WIPE).upTo(1, CUT),
+                FIRST_START_FROM_BACKUP);
     }
 
     static List<BootstrapScope> exhaustive() {

@@ -105,7 +105,7 @@ final class Checker {
         return evidence != null && evidence.hasLog();
     }
 
-    /** Checks the election of a candidate that has only first entries. The rule has no say in it, but the mark of a disk has. */
+    /** Checks the election of a candidate that has only first entries. Only a missing founder and the mark of a disk prevent it. */
     void onFirstEntriesWin(World world, int voters) {
         if (!world.hasAcknowledged) {
             return;

@@ -24,6 +24,7 @@ enum Excuse {
     LOST_NODE_UNKNOWN;
 
     boolean holdsWith(Bootstrap policy) {
-        return policy == Bootstrap.MAJORITY || (this != FOUNDER_UNREACHABLE && this != FOUNDER_NOT_OPEN);
+        return policy == Bootstrap.MAJORITY
+                || (this != FOUNDER_UNREACHABLE && this != FOUNDER_NOT_OPEN && this != FIRST_ENTRIES);
     }
 }

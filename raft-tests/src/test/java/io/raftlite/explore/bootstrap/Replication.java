@@ -85,7 +85,8 @@ final class Replication {
                     && voter.decision.action() == Reason.Action.BOOTSTRAP;
         }
         if (voter.log == null) {
-            return !isSuccessor || candidate.log.incarnationOf(voter) == voter.incarnation;
+            boolean isAllowed = voter.decision == null || voter.decision.allowsVoteForEntries();
+            return (!isSuccessor && isAllowed) || candidate.log.incarnationOf(voter) == voter.incarnation;
         }
         return voter.log.configurationIndex() <= candidate.log.configurationIndex();
     }

@@ -95,14 +95,10 @@ public final class LocalHandshake {
 
     /** Takes the state of this node's log. It is called in every iteration of the event loop, so it writes only on a change. */
     public void log(Status status) {
-        // The first index matters for admission only while there is no committed id.
-        boolean changesAdmission =
-                status.logId() != logId || (status.logId() == 0 && status.firstIndex() != firstIndex);
-        if (changesAdmission || status.firstIndex() != firstIndex) {
+        // The first index matters only while there is no committed id.
+        if (status.logId() != logId || (status.logId() == 0 && status.firstIndex() != firstIndex)) {
             logId = status.logId();
             firstIndex = status.firstIndex();
-        }
-        if (changesAdmission) {
             changed();
         }
         if (isRecovered != (status.configuration().recoveries() > 0)) {
@@ -173,9 +169,7 @@ public final class LocalHandshake {
         if (!(isOfSameCluster || isNamesake(sender)) || !(Evidence.showsLog(other) || other.peerIncarnation() != 0)) {
             return Optional.empty();
         }
-        // Release 1.4 does not say whether it has a leader. Assuming one halts this node just where that release would
-        // halt.
-        boolean isLed = sender.hasLeader().orElse(isOfSameCluster || other.configurationIndex() >= firstIndex);
+        boolean isLed = sender.hasLeader().orElse(false);
         return Optional.of(Evidence.ofCaller(handshake(WireHeaders.UNBOUND), other, isOfSameCluster, isLed)
                 .at(sender.address().map(URI::toString).orElse("")));
     }
