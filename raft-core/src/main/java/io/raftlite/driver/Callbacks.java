@@ -229,6 +229,11 @@ final class Callbacks implements Executor {
         }
     }
 
+    /** See {@link Scheduler#beforeWait}. */
+    void beforeWait() {
+        loop.beforeWait();
+    }
+
     /** Completes when the callbacks are next found to stall. */
     synchronized CompletableFuture<Void> nextStall() {
         return nextStall;

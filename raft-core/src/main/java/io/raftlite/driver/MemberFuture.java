@@ -114,6 +114,9 @@ final class MemberFuture<T> extends CompletableFuture<T> implements DeferredComp
             last = new Wait(event, CompletableFuture.anyOf(this, event).handle((value, failure) -> true));
             lastWait = last;
         }
+        if (!last.end.isDone()) {
+            callbacks.beforeWait();
+        }
         return last.end;
     }
 

@@ -35,6 +35,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
         return clock;
     }
 
+    void beforeWait() {
+        scheduler.beforeWait();
+    }
+
     /** Returns a new executor that keeps the order of its tasks, and halts the member if one throws. */
     final SerialTasks serial() {
         return new SerialTasks(this::soon, this::halt);

@@ -13,4 +13,10 @@ public interface Scheduler {
      * of futures. With fewer threads for each member, the slow ones among them may delay heartbeats.
      */
     void schedule(Runnable task, long delay, TimeUnit unit);
+
+    /**
+     * Called on a thread that is about to wait for a future of the member. A scheduler with one thread for everything, as in a
+     * simulation, throws here, because that wait would never end.
+     */
+    default void beforeWait() {}
 }
