@@ -19,13 +19,13 @@ import java.util.Optional;
  * of their last command.
  */
 final class CheckedMachine implements StateMachine {
-    private final SimServer server;
+    private final CheckedServer server;
     private final SafetyChecker checker;
     private final StateMachine inner;
     private final List<Snapshot> unreleased = new ArrayList<>();
     private long appliedIndex;
 
-    CheckedMachine(SimServer server, SafetyChecker checker, StateMachine inner) {
+    CheckedMachine(CheckedServer server, SafetyChecker checker, StateMachine inner) {
         this.server = server;
         this.checker = checker;
         this.inner = inner;
@@ -55,6 +55,11 @@ final class CheckedMachine implements StateMachine {
     @Override
     public void validate(ByteBuffer command) {
         inner.validate(command);
+    }
+
+    @Override
+    public ByteBuffer identity(ByteBuffer command) {
+        return inner.identity(command);
     }
 
     @Override

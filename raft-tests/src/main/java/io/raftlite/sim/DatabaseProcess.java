@@ -87,7 +87,7 @@ final class DatabaseProcess implements DatabaseStore {
     void check() {
         if (needsCheck) {
             needsCheck = false;
-            world.checker().state(server, state.commitIndex(), machine);
+            world.checker().state(server.checked(), state.commitIndex(), machine);
         }
     }
 

@@ -9,14 +9,14 @@ final class FailureReporter {
     private final long seed;
     private final EventQueue eventQueue;
     private final EventTrace trace;
-    private final ClusterInspector inspector;
+    private final Supplier<String> servers;
     private @Nullable SimulationException deferred;
 
-    FailureReporter(long seed, EventQueue eventQueue, EventTrace trace, ClusterInspector inspector) {
+    FailureReporter(long seed, EventQueue eventQueue, EventTrace trace, Supplier<String> servers) {
         this.seed = seed;
         this.eventQueue = eventQueue;
         this.trace = trace;
-        this.inspector = inspector;
+        this.servers = servers;
     }
 
     /** Adds the report to a failure, unless it already has one. */
@@ -31,7 +31,7 @@ final class FailureReporter {
                 seed,
                 eventQueue.executed(),
                 trace.text(),
-                inspector.text());
+                servers.get());
         return SimulationException.hasReport(report, failure);
     }
 
@@ -40,7 +40,7 @@ final class FailureReporter {
         try {
             check.run();
         } catch (SimulationException failure) {
-            deferred = failure;
+            deferred = deferred == null ? failure : deferred;
             // Groups share the event queue, so another group's simulation may be running it: throw from an event too.
             eventQueue.in(0, () -> {
                 throw withReport(failure);

@@ -51,7 +51,8 @@ final class ReplicaProcess implements SimProcess {
         RecoveredState recovered = server.storage().recover();
         database.ifPresent(own -> own.open(config, recovered));
         Optional<DurableState> state = database.map(DatabaseProcess::state);
-        CheckedMachine checked = new CheckedMachine(server, world.checker(), state.isPresent() ? state.get() : machine);
+        CheckedMachine checked =
+                new CheckedMachine(server.checked(), world.checker(), state.isPresent() ? state.get() : machine);
         this.openSnapshots = world.machines().resources().add(checked::releaseSnapshots);
         this.replica = new Replica(
                 config,

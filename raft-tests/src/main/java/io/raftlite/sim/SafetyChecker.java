@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the whole cluster against the guarantees of Raft, paper Figure 3: election safety, log matching, leader
@@ -37,7 +38,7 @@ final class SafetyChecker implements Observer {
      */
     private record KnownEntry(Entry entry, long previousTerm, long idleMillis) {}
 
-    private final Map<NodeId, SimServer> servers;
+    private final Function<NodeId, @Nullable CheckedServer> servers;
     private final CommittedLog committedLog;
     private final Function<NodeId, SimClock> clocks;
     private final Map<Long, NodeId> leaders = new HashMap<>();
@@ -47,7 +48,10 @@ final class SafetyChecker implements Observer {
     private final List<Long> queryTimes = new ArrayList<>();
     private boolean isRetired;
 
-    SafetyChecker(Map<NodeId, SimServer> servers, CommittedLog committedLog, Function<NodeId, SimClock> clocks) {
+    SafetyChecker(
+            Function<NodeId, @Nullable CheckedServer> servers,
+            CommittedLog committedLog,
+            Function<NodeId, SimClock> clocks) {
         this.clocks = clocks;
         this.servers = servers;
         this.committedLog = committedLog;
@@ -94,7 +98,7 @@ final class SafetyChecker implements Observer {
     }
 
     /** Checks that a captured or restored state is the result of the committed commands. */
-    void state(SimServer server, long appliedIndex, StateMachine machine) {
+    void state(CheckedServer server, long appliedIndex, StateMachine machine) {
         if (isRetired) {
             return;
         }
@@ -105,9 +109,13 @@ final class SafetyChecker implements Observer {
         committedLog.requireTimerAt(appliedIndex, machine);
     }
 
-    /** Checks election safety, and that no message promises anything that is not durable. */
     @Override
     public void onSend(SimServer from, Message message) {
+        sent(from.checked(), message);
+    }
+
+    /** Checks election safety, and that no message promises anything that is not durable. */
+    void sent(CheckedServer from, Message message) {
         if (isRetired) {
             return;
         }
@@ -140,18 +148,22 @@ final class SafetyChecker implements Observer {
         }
     }
 
-    private static void requireDurable(SimServer from, long matchIndex, Message message) {
+    private static void requireDurable(CheckedServer from, long matchIndex, Message message) {
         require(
                 matchIndex <= from.storage().durableLog().lastIndex(),
                 () -> "entries were acknowledged before they were durable: " + message);
+    }
+
+    @Override
+    public void onIteration(SimServer server, Status before, Status now) {
+        stepped(server.checked(), before, now);
     }
 
     /**
      * Checks that term and commit index never fall, a vote does not change within a term, a leader has all committed
      * entries, and a server uses the configuration of its log.
      */
-    @Override
-    public void onIteration(SimServer server, Status before, Status now) {
+    void stepped(CheckedServer server, Status before, Status now) {
         if (isRetired) {
             return;
         }
@@ -180,7 +192,7 @@ final class SafetyChecker implements Observer {
      */
     private void requireWorkingVoters(Configuration configuration) {
         for (NodeId voter : configuration.voters()) {
-            SimServer server = servers.get(voter);
+            CheckedServer server = servers.apply(voter);
             require(
                     server == null || !server.isMachineBroken(),
                     () -> voter + " got a vote, and its state machine cannot apply the log");
@@ -188,7 +200,7 @@ final class SafetyChecker implements Observer {
     }
 
     /** Checks leader completeness: a new leader has all entries that were committed in earlier terms. */
-    private void leads(SimServer server, long term) {
+    private void leads(CheckedServer server, long term) {
         committedLog
                 .lastBefore(term)
                 .ifPresent(committed -> require(
@@ -198,7 +210,7 @@ final class SafetyChecker implements Observer {
     }
 
     /** Checks that a server uses the latest configuration of its log, committed or not. */
-    private void configured(SimServer server, Status status) {
+    private void configured(CheckedServer server, Status status) {
         long latest = server.storage().log().configurationIndex();
         boolean follows = latest > 0
                 ? status.configurationIndex() == latest
@@ -209,7 +221,7 @@ final class SafetyChecker implements Observer {
                         + " and its log holds that of index " + latest);
     }
 
-    private static EntryId cut(SimServer server) {
+    private static EntryId cut(CheckedServer server) {
         return server.storage().cut();
     }
 
@@ -217,7 +229,7 @@ final class SafetyChecker implements Observer {
      * Checks state machine safety: a committed entry never changes, is the same everywhere, and is durable at a
      * majority.
      */
-    private void commits(SimServer server, Status before, Status now) {
+    private void commits(CheckedServer server, Status before, Status now) {
         EntryId cut = cut(server);
         require(
                 cut.index() <= committedLog.lastIndex()
@@ -271,7 +283,7 @@ final class SafetyChecker implements Observer {
                             .member(member.id())
                             .filter(Member::isForgetful)
                             .isEmpty();
-            SimServer server = servers.get(member.id());
+            CheckedServer server = servers.apply(member.id());
             require(
                     !isNew || (server != null && server.hasForgotten()),
                     () -> member.id() + " is refused as forgetful, but has kept everything");
@@ -282,7 +294,7 @@ final class SafetyChecker implements Observer {
      * Checks that an entry is durable at a majority. The configurations before and after the loop iteration both count,
      * because the next one may be appended in the iteration that commits the previous one.
      */
-    private void requireMajority(SimServer leader, Status before, Status now, EntryId id) {
+    private void requireMajority(CheckedServer leader, Status before, Status now, EntryId id) {
         require(
                 isAtMajority(now.configuration(), id) || isAtMajority(before.configuration(), id),
                 () -> id + " is committed by " + leader.id() + ", and not durable at a majority of "
@@ -299,12 +311,12 @@ final class SafetyChecker implements Observer {
     }
 
     private boolean counts(Configuration configuration, NodeId voter, EntryId id) {
-        SimServer server = servers.get(voter);
+        CheckedServer server = servers.apply(voter);
         return server != null && server.heldDurably(id, configuration);
     }
 
     /** Checks that every server applies the committed commands in order, each once, and with the same result. */
-    void applied(SimServer server, long before, long index, ByteBuffer command) {
+    void applied(CheckedServer server, long before, long index, ByteBuffer command) {
         if (isRetired) {
             return;
         }
@@ -326,7 +338,7 @@ final class SafetyChecker implements Observer {
                 () -> server.id() + " applied another command at index " + index + " than was committed");
     }
 
-    void returned(SimServer server, long index, ByteBuffer result) {
+    void returned(CheckedServer server, long index, ByteBuffer result) {
         if (isRetired) {
             return;
         }

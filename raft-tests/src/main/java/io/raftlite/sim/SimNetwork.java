@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated network. It has a link for each pair of servers and direction, which can lose, duplicate, delay and
@@ -21,6 +22,9 @@ public final class SimNetwork {
     private static final double MAX_TAIL = 200;
 
     private record Direction(NodeId from, NodeId to) {}
+
+    /** A message of the protocol, or else so many bytes of a program. */
+    private record Packet(@Nullable Message message, int sizeBytes, Runnable arrival) {}
 
     private final long seed;
     private final EventQueue eventQueue;
@@ -153,26 +157,45 @@ public final class SimNetwork {
             copies.add(arrival);
         }
         SimLink link = link(message.envelope().from(), message.envelope().to());
+        transmit(link, new Packet(message, 0, arrival));
+    }
+
+    /** Sends bytes that are no message of the protocol, with the same faults. */
+    void send(NodeId from, NodeId to, int sizeBytes, Runnable arrival) {
+        transmit(link(from, to), new Packet(null, sizeBytes, arrival));
+    }
+
+    private void transmit(SimLink link, Packet packet) {
+        Message message = packet.message;
         Faults conditions = link.conditions(faults);
         long randomBits = link.next();
         if (link.isCut(eventQueue.now())) {
-            lose(message, "the link is cut");
+            lose(packet, "the link is cut");
             return;
         }
         if (Lots.happens(Lots.with(randomBits, 1), conditions.drop())
-                || filters.stream().anyMatch(filter -> filter.test(message))) {
-            lose(message, "dropped by the network");
+                || (message != null && filters.stream().anyMatch(filter -> filter.test(message)))) {
+            lose(packet, "dropped by the network");
             return;
         }
-        long queued = link.queue(eventQueue.now(), message);
+        long queued = message == null
+                ? link.queue(eventQueue.now(), packet.sizeBytes)
+                : link.queue(eventQueue.now(), message);
         if (queued == SimLink.QUEUE_FULL) {
-            lose(message, "too many wait at the narrow link");
+            lose(packet, "too many wait at the narrow link");
             return;
         }
-        deliver(link, message, arrival, queued + delay(conditions, Lots.with(randomBits, 2)));
+        deliver(link, packet, queued + delay(conditions, Lots.with(randomBits, 2)));
         if (Lots.happens(Lots.with(randomBits, 3), conditions.duplicate())) {
-            deliver(link, message, arrival, queued + delay(conditions, Lots.with(randomBits, 4)));
+            deliver(link, packet, queued + delay(conditions, Lots.with(randomBits, 4)));
         }
+    }
+
+    /** Returns whether a short connection fails, because its link is cut or loses it. */
+    boolean breaks(NodeId from, NodeId to) {
+        SimLink link = link(from, to);
+        return link.isCut(eventQueue.now())
+                || Lots.happens(link.next(), link.conditions(faults).drop());
     }
 
     /** Returns after how long the next bytes of a connection arrive, if the link is not cut. Lost ones are sent again. */
@@ -186,8 +209,11 @@ public final class SimNetwork {
                 + delay(conditions, Lots.with(randomBits, 2));
     }
 
-    private void lose(Message message, String why) {
-        observers.publish(one -> one.onMessageLost(message, why));
+    private void lose(Packet packet, String why) {
+        Message message = packet.message;
+        if (message != null) {
+            observers.publish(one -> one.onMessageLost(message, why));
+        }
     }
 
     /**
@@ -205,15 +231,15 @@ public final class SimNetwork {
         return delay + (long) (max * Math.min(MAX_TAIL, 1 / (1 - unit)));
     }
 
-    private void deliver(SimLink link, Message message, Runnable arrival, long delay) {
+    private void deliver(SimLink link, Packet packet, long delay) {
         long connection = link.connection();
         eventQueue.in(delay, () -> {
             if (link.isCut(eventQueue.now())) {
-                lose(message, "the link was cut on its way");
+                lose(packet, "the link was cut on its way");
             } else if (link.hasLost(connection, eventQueue.now())) {
-                lose(message, "the connection was reset on its way");
+                lose(packet, "the connection was reset on its way");
             } else {
-                arrival.run();
+                packet.arrival.run();
             }
         });
     }

@@ -30,6 +30,7 @@ public final class SimServer {
     private final SimSnapshotFetcher fetcher;
     private final Map<Long, ModelLog> lost = new TreeMap<>();
     private final PendingResults open = new PendingResults();
+    private final CheckedServer checked = new Checked();
     private RaftConfig config;
     private SimStorage storage;
     private Optional<SimStorage> image = Optional.empty();
@@ -516,8 +517,51 @@ public final class SimServer {
         isCrashDue = false;
     }
 
+    /** Returns this server as the {@link SafetyChecker} sees it. */
+    CheckedServer checked() {
+        return checked;
+    }
+
     @Override
     public String toString() {
         return id.value();
+    }
+
+    /** A separate object, because the methods of an interface would be public. */
+    private final class Checked implements CheckedServer {
+        @Override
+        public NodeId id() {
+            return SimServer.this.id();
+        }
+
+        @Override
+        public SimStorage storage() {
+            return SimServer.this.storage();
+        }
+
+        @Override
+        public boolean isHalted() {
+            return SimServer.this.isHalted();
+        }
+
+        @Override
+        public boolean heldDurably(EntryId entry, Configuration configuration) {
+            return SimServer.this.heldDurably(entry, configuration);
+        }
+
+        @Override
+        public boolean hasForgotten() {
+            return SimServer.this.hasForgotten();
+        }
+
+        @Override
+        public boolean isMachineBroken() {
+            return SimServer.this.isMachineBroken();
+        }
+
+        @Override
+        public void requireWorkingMachine() {
+            SimServer.this.requireWorkingMachine();
+        }
     }
 }

@@ -69,6 +69,11 @@ public final class SimSnapshots {
         save(new Saving(snapshot, false, out -> out.write(content), done));
     }
 
+    /** Makes the snapshot of a peer durable at once, for a caller that would block meanwhile. */
+    void receiveNow(SnapshotMeta snapshot, byte[] content) {
+        keep(new Saving(snapshot, false, out -> out.write(content), failure -> {}));
+    }
+
     private void save(Saving one) {
         saving.add(one);
         long min = faults.minFlush().toNanos();

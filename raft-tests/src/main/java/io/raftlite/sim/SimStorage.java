@@ -437,6 +437,12 @@ public final class SimStorage implements Storage {
         disk.crash(random.next());
     }
 
+    /** Ends the process, and loses all writes that were not synced. */
+    void cutPower() {
+        pending.clear();
+        crash();
+    }
+
     /** Returns the term and vote that are durable. */
     public HardState durableState() {
         return durable.hardState();

@@ -66,7 +66,8 @@ public final class Simulation {
         this.maxRecentKeys = builder.maxRecentKeys;
         this.machines = new SimMachines(resources, builder.machine, builder.earlier, seed, builder.ids);
         this.committedLog = new CommittedLog(builder.initial, machines.model(), builder.snapshotsMayDiffer);
-        this.checker = new SafetyChecker(servers, committedLog, this::processClock);
+        this.checker = new SafetyChecker(
+                id -> servers.containsKey(id) ? servers.get(id).checked() : null, committedLog, this::processClock);
         this.coverage = new Coverage(servers);
         // The checker comes last, so that the others have seen an event before a violation ends the run.
         this.observers =
@@ -75,7 +76,7 @@ public final class Simulation {
                 .map(other -> other.network)
                 .orElseGet(() -> new SimNetwork(seed, eventQueue, observers));
         this.inspector = new ClusterInspector(servers, committedLog);
-        this.failures = new FailureReporter(seed, eventQueue, trace, inspector);
+        this.failures = new FailureReporter(seed, eventQueue, trace, inspector::text);
         faults(builder.calm);
         builder.ids.forEach(this::put);
         RaftConfig common = config(builder.ids.get(0), 0, 0).build();

@@ -13,6 +13,9 @@
  *   <li>Observers: {@code SafetyChecker} compares every server with the {@code CommittedLog}; {@code Coverage} counts
  *       rare {@code Situation}s; {@code Recording} makes an HTML page, and {@code ProtocolTrace} a trace for TLA+.
  *   <li>Linearizability: {@code LinearizabilityChecker} checks a {@code History}; {@code CheckHistory} is its command.
+ *   <li>Programs around a {@code ReplicaDriver}: {@code DriverCluster} has a {@code DriverServer} for each member, with a
+ *       {@code DriverDisk} and a {@code DriverProcess}. {@code DriverNetwork} connects them, and {@code DriverNemesis}
+ *       injects random faults.
  *   <li>For users' code: {@code StateMachineContract}, {@code ClusterSimulation}, {@code StorageContract} and
  *       {@code TransportContract}. {@code TimerChecker} has the rules for timers; {@code CommandSequence} and
  *       {@code IdlePeriods} let the log time reach their deadlines.

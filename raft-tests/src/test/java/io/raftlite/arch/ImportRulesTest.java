@@ -139,7 +139,16 @@ final class ImportRulesTest {
             // It names the component of a user's record in which two values differ.
             .doNotHaveFullyQualifiedName(SIM + ".FieldDifference")
             .should()
-            .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.util.stream", CORE, REPLICA, TYPED, SIM)));
+            .onlyDependOnClassesThat(areAmong(with(
+                    OF_A_REPLICA,
+                    "java.util.stream",
+                    "java.util.concurrent.TimeUnit",
+                    CORE,
+                    REPLICA,
+                    DRIVER,
+                    WIRE,
+                    TYPED,
+                    SIM)));
 
     /** Only TempDirectories may use files, because a user's database needs real ones. */
     @ArchTest

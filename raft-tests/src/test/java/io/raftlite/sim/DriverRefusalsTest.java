@@ -1,0 +1,108 @@
+package io.raftlite.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import io.raftlite.driver.PeerRefusal;
+import io.raftlite.driver.PeerRefusal.Reason;
+import io.raftlite.driver.ReplicaDriver;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/** Both ends of a refusal say what is wrong, with a transport that only carries messages. */
+@Tag("jvm")
+class DriverRefusalsTest {
+
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final Logger logger = (Logger) LoggerFactory.getLogger(ReplicaDriver.class);
+    private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    private final Map<String, List<String>> wrongFounders = new HashMap<>();
+    private final DriverCluster<Journal, ReplicaDriver> cluster =
+            Journal.founded(DriverCluster.builder(3, 1, Journal::new, this::start));
+    private final String leader = cluster.awaitLeader();
+
+    private ReplicaDriver start(DriverProcess<Journal> process) {
+        return process.builder(wrongFounders.getOrDefault(process.id(), List.of("A", "B", "C")))
+                .start(process.scheduler());
+    }
+
+    @BeforeEach
+    void listen() {
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.detachAppender(lines);
+        logger.setLevel(null);
+    }
+
+    private void assertRefusalIsListedAndLoggedOnce(String id, String peer, Reason reason) {
+        List<PeerRefusal> refusals = cluster.driver(id).refusals().stream()
+                .filter(one -> one.peer().value().equals(peer))
+                .toList();
+        assertThat(refusals)
+                .as("the refusals of %s", id)
+                .extracting(PeerRefusal::reason)
+                .containsExactly(reason);
+        assertThat(lines.list)
+                .filteredOn(line -> line.getFormattedMessage()
+                        .equals(id + " [PEER] " + refusals.get(0).message()))
+                .hasSize(1);
+    }
+
+    private void assertRepaired(String id) {
+        cluster.run(LONG);
+        assertThat(cluster.running())
+                .allSatisfy(any -> assertThat(cluster.driver(any).refusals()).isEmpty());
+        assertThat(cluster.machine(id).commands).containsExactly(0L);
+    }
+
+    @Test
+    void a_new_member_with_itself_among_the_founders_is_refused_until_it_joins_with_the_right_list() {
+        wrongFounders.put("D", List.of("A", "B", "C", "D"));
+        cluster.join("D");
+        Journal.change(cluster, new ConfigurationChange.Add(NodeId.of("D"), "D", true));
+        cluster.run(LONG);
+        assertRefusalIsListedAndLoggedOnce("D", leader, Reason.OTHER_CLUSTER);
+        assertRefusalIsListedAndLoggedOnce(leader, "D", Reason.OTHER_CLUSTER);
+
+        wrongFounders.clear();
+        cluster.wipe("D");
+        cluster.join("D");
+
+        assertRepaired("D");
+    }
+
+    @Test
+    void a_wiped_member_is_refused_until_it_is_removed_and_added() {
+        String wiped = leader.equals("A") ? "B" : "A";
+        cluster.wipe(wiped);
+        cluster.join(wiped);
+        cluster.run(LONG);
+        assertRefusalIsListedAndLoggedOnce(wiped, leader, Reason.SELF_WIPED);
+        assertRefusalIsListedAndLoggedOnce(leader, wiped, Reason.PEER_WIPED);
+
+        Journal.change(cluster, new ConfigurationChange.Remove(NodeId.of(wiped)));
+        cluster.wipe(wiped);
+        cluster.join(wiped);
+        Journal.change(cluster, new ConfigurationChange.Add(NodeId.of(wiped), wiped, true));
+
+        assertRepaired(wiped);
+    }
+}
