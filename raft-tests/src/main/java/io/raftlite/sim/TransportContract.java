@@ -7,6 +7,7 @@ import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
+import io.raftlite.wire.MessageCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -60,6 +61,14 @@ public final class TransportContract {
             return false;
         }
 
+        /**
+         * Returns the size of the largest message that the transport carries, as {@link MessageCodec} encodes it: 65,507 for one
+         * UDP datagram. No check sends a larger one. It must be 1,024 at least.
+         */
+        default int maxMessageBytes() {
+            return MessageCodec.MAX_BYTES;
+        }
+
         /** Waits until {@code condition} holds, or until a timeout. */
         void await(BooleanSupplier condition);
 
@@ -73,6 +82,7 @@ public final class TransportContract {
     }
 
     private static final int LARGE_BYTES = 256 << 10;
+    private static final int MIN_MESSAGE_BYTES = 1_024;
     private static final int MANY = 200;
     private static final long NONCE = 41;
     private static final Handshake HANDSHAKE = new Handshake(1, 1, 31, 32);
@@ -195,19 +205,30 @@ public final class TransportContract {
     }
 
     private static void largeEntries(TransportFixture fixture) {
-        List<Entry> entries = new ArrayList<>();
-        for (int i = 1; i <= 3; i++) {
-            byte[] payload = new byte[LARGE_BYTES];
-            for (int at = 0; at < LARGE_BYTES; at++) {
-                payload[at] = (byte) (at * i);
-            }
-            entries.add(Entry.of(new EntryId(i, 3), 0, Entry.Type.COMMAND, ByteBuffer.wrap(payload)));
+        int maxBytes = fixture.maxMessageBytes();
+        if (maxBytes < MIN_MESSAGE_BYTES) {
+            throw new IllegalArgumentException(
+                    "maxMessageBytes " + maxBytes + " must be " + MIN_MESSAGE_BYTES + " at least");
         }
-        Message append = new Message.AppendRequest(fixture.envelope(0, 1, 1), 3, EntryId.ZERO, entries, 0, 0);
+        int freeBytes = maxBytes - MessageCodec.encode(append(fixture, 0)).length;
+        Message append = append(fixture, Math.min(3 * LARGE_BYTES, freeBytes));
 
         fixture.send(append);
 
         fixture.requireArrival(append);
+    }
+
+    /** Returns an append of three entries, whose payloads have so many bytes together. */
+    private static Message append(TransportFixture fixture, int payloadBytes) {
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 1; i <= 3; i++) {
+            byte[] payload = new byte[(payloadBytes + i - 1) / 3];
+            for (int at = 0; at < payload.length; at++) {
+                payload[at] = (byte) (at * i);
+            }
+            entries.add(Entry.of(new EntryId(i, 3), 0, Entry.Type.COMMAND, ByteBuffer.wrap(payload)));
+        }
+        return new Message.AppendRequest(fixture.envelope(0, 1, 1), 3, EntryId.ZERO, entries, 0, 0);
     }
 
     private static void addressees(TransportFixture fixture) {

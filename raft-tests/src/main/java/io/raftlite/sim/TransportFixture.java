@@ -44,6 +44,10 @@ final class TransportFixture {
         return new Envelope(bench.cluster(), node(from), node(to), 1, SESSION, nonce);
     }
 
+    int maxMessageBytes() {
+        return bench.maxMessageBytes();
+    }
+
     private NodeId node(int number) {
         return bench.nodes().get(number);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
+import io.raftlite.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -137,6 +138,31 @@ class TransportContractTest {
                     }
                 }))
                 .containsExactly("a message arrives as it was, and so does its answer: vote");
+    }
+
+    private static Supplier<TransportContract.Bench> datagrams(int carriedBytes, int declaredBytes) {
+        return () -> new SimBench() {
+            @Override
+            public int maxMessageBytes() {
+                return declaredBytes;
+            }
+
+            @Override
+            public Transport transport(NodeId node) {
+                return message -> {
+                    if (MessageCodec.encode(message).length <= carriedBytes) {
+                        super.transport(node).send(message);
+                    }
+                };
+            }
+        };
+    }
+
+    @Test
+    void a_transport_must_carry_exactly_the_largest_message_that_it_declares() {
+        assertThat(broken(datagrams(1_024, 1_024))).isEmpty();
+        assertThat(broken(datagrams(65_507, 65_507))).isEmpty();
+        assertThat(broken(datagrams(65_506, 65_507))).containsExactly("large entries arrive whole");
     }
 
     /** Returns a transport that does something else with each message before it is sent. */
