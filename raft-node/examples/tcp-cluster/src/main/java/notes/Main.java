@@ -1,5 +1,6 @@
 package notes;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.node.storage.DiskStorage;
@@ -8,11 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** One of three members, A, B or C. It takes the commands "put NAME TEXT", "get NAME" and "count" from its input. */
+/** One of three members, A, B or C. It takes the commands "put NAME TEXT", "add NAME TEXT", "get NAME" and "count" from its input. */
 public class Main {
 
     static final Map<NodeId, InetSocketAddress> ADDRESSES = Map.of(
@@ -24,19 +26,21 @@ public class Main {
         String id = args[0];
         Notes notes = new Notes();
         ScheduledExecutorService pool = Executors.newScheduledThreadPool(5);
-        try (TcpSender sender = new TcpSender(ADDRESSES)) {
+        try (TcpSender sender = new TcpSender(NodeId.of(id), ADDRESSES)) {
             ReplicaDriver member = ReplicaDriver.builder(id, List.of("A", "B", "C"), notes)
+                    .bootstrap(Bootstrap.ALL)
                     .storage(DiskStorage.in(Path.of("data", id)))
                     .transport(sender, sender::openSnapshot)
                     .clock(System::nanoTime)
                     .start(pool::schedule);
-            new TcpReceiver(ADDRESSES.get(NodeId.of(id)), member::receive, member::openSnapshot);
+            Forwarder forwarder = new Forwarder(member, sender::send, pool::schedule);
+            new TcpReceiver(sender.address(), sender::learn, member::receive, forwarder::receive, member::openSnapshot);
             member.stopped().whenComplete((done, failure) -> System.exit(failure == null ? 0 : 1));
 
             System.out.println("the leader is " + member.awaitLeader().join());
             for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                 CompletableFuture<?> result =
-                        execute(member, notes, input.nextLine().split(" ", 3));
+                        execute(member, forwarder, notes, input.nextLine().split(" ", 3));
                 System.out.println(result.handle((value, failure) -> failure == null ? value : failure.getCause())
                         .join());
             }
@@ -46,12 +50,14 @@ public class Main {
         }
     }
 
-    static CompletableFuture<?> execute(ReplicaDriver member, Notes notes, String[] words) {
+    static CompletableFuture<?> execute(ReplicaDriver member, Forwarder forwarder, Notes notes, String[] words) {
         return switch (words[0] + "/" + words.length) {
-            case "put/3" -> member.submit(notes, new Notes.Put(words[1], words[2]));
+            case "put/3", "add/3" ->
+                forwarder.submit(
+                        UUID.randomUUID().toString(), new Notes.Put(words[1], words[2], words[0].equals("add")));
             case "get/2" -> member.read(() -> notes.texts.getOrDefault(words[1], "no such note"));
             case "count/1" -> member.read(() -> notes.texts.size() + " notes");
-            default -> CompletableFuture.completedFuture("type put NAME TEXT, get NAME or count");
+            default -> CompletableFuture.completedFuture("type put NAME TEXT, add NAME TEXT, get NAME or count");
         };
     }
 }

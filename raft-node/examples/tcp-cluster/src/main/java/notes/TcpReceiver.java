@@ -2,6 +2,7 @@ package notes;
 
 import io.raftlite.EntryId;
 import io.raftlite.Message;
+import io.raftlite.NodeId;
 import io.raftlite.wire.MessageCodec;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -13,6 +14,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The other end of a {@link TcpSender}. It trusts whoever connects, so use it only on a private network. */
@@ -28,11 +30,21 @@ public class TcpReceiver implements AutoCloseable {
     private final ServerSocket server = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> accepting;
+    private final BiConsumer<NodeId, InetSocketAddress> peers;
     private final Consumer<Message> messages;
+    private final BiConsumer<NodeId, byte[]> packets;
     private final Snapshots snapshots;
 
-    public TcpReceiver(InetSocketAddress address, Consumer<Message> messages, Snapshots snapshots) throws IOException {
+    public TcpReceiver(
+            InetSocketAddress address,
+            BiConsumer<NodeId, InetSocketAddress> peers,
+            Consumer<Message> messages,
+            BiConsumer<NodeId, byte[]> packets,
+            Snapshots snapshots)
+            throws IOException {
+        this.peers = peers;
         this.messages = messages;
+        this.packets = packets;
         this.snapshots = snapshots;
         server.setReuseAddress(true);
         server.bind(address);
@@ -53,22 +65,41 @@ public class TcpReceiver implements AutoCloseable {
 
     private void serve(Socket socket) {
         try (socket) {
+            if (connections.size() > MAX_CONNECTIONS) {
+                return;
+            }
             socket.setSoTimeout(IDLE_MILLIS);
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-            int purpose = connections.size() > MAX_CONNECTIONS ? -1 : in.read();
-            if (purpose == TcpSender.SNAPSHOT) {
-                try (InputStream snapshot = snapshots.open(new EntryId(in.readLong(), in.readLong()))) {
-                    snapshot.transferTo(socket.getOutputStream());
+            NodeId peer = NodeId.of(in.readUTF());
+            peers.accept(peer, new InetSocketAddress(in.readUTF(), in.readUnsignedShort()));
+            while (!server.isClosed()) {
+                switch (in.read()) {
+                    case TcpSender.MESSAGE -> messages.accept(MessageCodec.read(in));
+                    case TcpSender.PACKET -> packets.accept(peer, readPacket(in));
+                    case TcpSender.SNAPSHOT -> {
+                        try (InputStream snapshot = snapshots.open(new EntryId(in.readLong(), in.readLong()))) {
+                            snapshot.transferTo(socket.getOutputStream());
+                        }
+                        return;
+                    }
+                    default -> throw new IOException("the connection has ended, or is of another program");
                 }
             }
-            while (purpose == TcpSender.MESSAGES && !server.isClosed()) {
-                messages.accept(MessageCodec.read(in));
-            }
-        } catch (IOException ended) {
+        } catch (IOException | IllegalArgumentException ended) {
             // The peer connects again, and notices a snapshot that was cut short.
         } finally {
             connections.remove(socket);
         }
+    }
+
+    private static byte[] readPacket(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > MessageCodec.MAX_BYTES) {
+            throw new IOException("a packet has the length " + length);
+        }
+        byte[] packet = new byte[length];
+        in.readFully(packet);
+        return packet;
     }
 
     @Override

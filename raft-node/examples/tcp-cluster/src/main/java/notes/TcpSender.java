@@ -5,34 +5,61 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
 import io.raftlite.wire.MessageCodec;
+import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Sends messages to the other members, and asks them for snapshots. The first byte of a connection says which it is for. */
+/**
+ * Sends messages to the other members, and asks them for snapshots. A connection begins with the id and the address of its sender. Then
+ * follow frames, whose first byte says what they are.
+ */
 public class TcpSender implements Transport, AutoCloseable {
 
-    static final int MESSAGES = 'M';
+    static final int MESSAGE = 'M';
+    static final int PACKET = 'P';
     static final int SNAPSHOT = 'S';
     static final int TIMEOUT_MILLIS = 10_000;
 
-    private final Map<NodeId, InetSocketAddress> addresses;
-    private final Map<NodeId, BlockingQueue<Message>> queues = new HashMap<>();
+    private static final int MAX_PEERS = 64;
+
+    private interface Frame {
+        void writeTo(DataOutputStream out) throws IOException;
+    }
+
+    private final NodeId self;
+    private final Map<NodeId, InetSocketAddress> addresses = new ConcurrentHashMap<>();
+    private final Map<NodeId, BlockingQueue<Frame>> queues = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
-    /** Each peer has its own queue and thread, so one that is down delays no other. */
-    public TcpSender(Map<NodeId, InetSocketAddress> addresses) {
-        this.addresses = addresses;
-        for (NodeId peer : addresses.keySet()) {
-            BlockingQueue<Message> queue = new ArrayBlockingQueue<>(256);
+    /** The known addresses include the one at which this member listens. */
+    public TcpSender(NodeId self, Map<NodeId, InetSocketAddress> known) {
+        this.self = self;
+        known.forEach(this::learn);
+    }
+
+    public InetSocketAddress address() {
+        return addresses.get(self);
+    }
+
+    /**
+     * Records the address of a peer. A member that was down may not know its leader from any configuration, and must respond all the
+     * same. Each peer has its own queue and thread, so one that is down delays no other.
+     */
+    public synchronized void learn(NodeId peer, InetSocketAddress address) {
+        if (queues.containsKey(peer)) {
+            addresses.put(peer, address);
+        } else if (queues.size() < MAX_PEERS && !threads.isShutdown()) {
+            BlockingQueue<Frame> queue = new ArrayBlockingQueue<>(256);
+            addresses.put(peer, address);
             queues.put(peer, queue);
             threads.execute(() -> sendAll(peer, queue));
         }
@@ -41,19 +68,36 @@ public class TcpSender implements Transport, AutoCloseable {
     /** Never blocks. The protocol repeats what is dropped. */
     @Override
     public void send(Message message) {
-        BlockingQueue<Message> queue = queues.get(message.envelope().to());
+        offer(message.envelope().to(), out -> {
+            out.write(MESSAGE);
+            out.write(MessageCodec.encode(message));
+        });
+    }
+
+    /** Sends a packet of the program, which may be dropped too. */
+    public void send(NodeId peer, byte[] packet) {
+        offer(peer, out -> {
+            out.write(PACKET);
+            out.writeInt(packet.length);
+            out.write(packet);
+        });
+    }
+
+    private void offer(NodeId peer, Frame frame) {
+        BlockingQueue<Frame> queue = queues.get(peer);
         if (queue != null) {
-            queue.offer(message);
+            queue.offer(frame);
         }
     }
 
-    private void sendAll(NodeId peer, BlockingQueue<Message> queue) {
+    private void sendAll(NodeId peer, BlockingQueue<Frame> queue) {
         try {
             while (true) {
-                Message message = queue.take();
-                try (Socket socket = connect(peer, MESSAGES)) {
-                    for (; ; message = queue.take()) {
-                        socket.getOutputStream().write(MessageCodec.encode(message));
+                Frame first = queue.take();
+                try (Socket socket = connect(peer, first)) {
+                    DataOutputStream out = output(socket);
+                    for (; ; out.flush()) {
+                        queue.take().writeTo(out);
                     }
                 } catch (IOException | IllegalArgumentException lost) {
                     queue.clear();
@@ -65,30 +109,39 @@ public class TcpSender implements Transport, AutoCloseable {
     }
 
     public InputStream openSnapshot(NodeId peer, EntryId snapshot) throws IOException {
-        Socket socket = connect(peer, SNAPSHOT, snapshot.index(), snapshot.term());
+        Socket socket = connect(peer, out -> {
+            out.write(SNAPSHOT);
+            out.writeLong(snapshot.index());
+            out.writeLong(snapshot.term());
+        });
         return socket.getInputStream(); // closing the stream closes the socket
     }
 
-    private Socket connect(NodeId peer, int purpose, long... numbers) throws IOException {
+    private Socket connect(NodeId peer, Frame first) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(addresses.get(peer), TIMEOUT_MILLIS);
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            out.write(purpose);
-            for (long number : numbers) {
-                out.writeLong(number);
-            }
+            DataOutputStream out = output(socket);
+            out.writeUTF(self.value());
+            out.writeUTF(address().getHostString());
+            out.writeShort(address().getPort());
+            first.writeTo(out);
+            out.flush();
             return socket;
-        } catch (IOException failure) {
+        } catch (IOException | IllegalArgumentException failure) {
             socket.close();
             throw failure;
         }
     }
 
+    private static DataOutputStream output(Socket socket) throws IOException {
+        return new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
         threads.shutdownNow();
     }
 }

@@ -1,8 +1,10 @@
 package notes;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.raftlite.Envelope;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Transport;
@@ -43,10 +45,31 @@ class TcpContractTest {
         }
     }
 
+    @Test
+    void a_member_responds_to_a_leader_that_was_added_while_it_was_down() throws IOException {
+        NodeId member = NodeId.of("A");
+        NodeId leader = NodeId.of("D");
+        Message response = new Message.HeartbeatResponse(new Envelope("contract", member, leader, 1, 1, 1), 3, 0, 0, 0);
+        try (Bench bench = new Bench()) {
+            bench.answer(member, heartbeat -> Optional.of(response));
+            bench.listen(leader);
+            try (TcpSender sender = new TcpSender(leader, bench.addresses)) {
+                bench.senders.put(leader, sender);
+
+                sender.send(new Message.Heartbeat(new Envelope("contract", leader, member, 1, 1, 1), 3, 0, 0));
+
+                bench.await(() -> !bench.received(leader).isEmpty());
+                assertEquals(List.of(response), bench.received(leader));
+            } finally {
+                bench.stop(leader);
+            }
+        }
+    }
+
     static class Bench implements TransportContract.Bench {
 
         private final Map<NodeId, InetSocketAddress> addresses = new HashMap<>();
-        private final Map<NodeId, TcpSender> senders = new HashMap<>();
+        private final Map<NodeId, TcpSender> senders = new ConcurrentHashMap<>();
         private final Map<NodeId, TcpReceiver> receivers = new HashMap<>();
         private final Map<NodeId, List<Message>> received = new ConcurrentHashMap<>();
         private final Map<NodeId, Function<Message, Optional<Message>>> responders = new ConcurrentHashMap<>();
@@ -54,15 +77,19 @@ class TcpContractTest {
         Bench() {
             try {
                 for (NodeId node : nodes()) {
-                    try (ServerSocket free = new ServerSocket(0)) {
-                        addresses.put(node, new InetSocketAddress("127.0.0.1", free.getLocalPort()));
-                    }
-                    start(node);
+                    listen(node);
                 }
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
-            nodes().forEach(node -> senders.put(node, new TcpSender(addresses)));
+            nodes().forEach(node -> senders.put(node, new TcpSender(node, addresses)));
+        }
+
+        private void listen(NodeId node) throws IOException {
+            try (ServerSocket free = new ServerSocket(0)) {
+                addresses.put(node, new InetSocketAddress("127.0.0.1", free.getLocalPort()));
+            }
+            start(node);
         }
 
         @Override
@@ -104,7 +131,9 @@ class TcpContractTest {
                     node,
                     new TcpReceiver(
                             addresses.get(node),
+                            (peer, address) -> senders.get(node).learn(peer, address),
                             message -> receive(node, message),
+                            (peer, packet) -> {},
                             none -> InputStream.nullInputStream()));
         }
 

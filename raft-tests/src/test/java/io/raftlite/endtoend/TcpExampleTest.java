@@ -1,11 +1,16 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.ports.FreePorts;
+import io.raftlite.sim.SimulationException;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs the example with the core over TCP, each member in a process that has no library for HTTP or JSON. */
 @Tag("long")
@@ -33,8 +39,6 @@ class TcpExampleTest {
 
     /** How many commands each process has got. */
     private final Map<Long, Long> typed = new TreeMap<>();
-
-    private String leader = "A";
 
     private void start(String id) {
         String libraries = JavaPrograms.path(JavaPrograms.jars(
@@ -68,18 +72,9 @@ class TcpExampleTest {
         return output(id).get((int) asked);
     }
 
-    /** Tries each member, until the leader has applied the command. */
-    private void put(String name, String text) {
-        await().pollDelay(Duration.ZERO).atMost(RunningProcess.LIMIT).until(() -> {
-            if (ask(leader, "put " + name + " " + text).matches("\\d+")) {
-                return true;
-            }
-            leader = members.keySet().stream()
-                    .filter(id -> id.compareTo(leader) > 0)
-                    .findFirst()
-                    .orElse("A");
-            return false;
-        });
+    private void put(String id, String name, String text) {
+        await().pollDelay(Duration.ZERO).atMost(RunningProcess.LIMIT).until(() -> ask(id, "put " + name + " " + text)
+                .matches("\\d+"));
     }
 
     private void awaitResponse(String id, String command, String response) {
@@ -94,14 +89,16 @@ class TcpExampleTest {
     void members_survive_kills_catch_up_by_a_snapshot_of_100_mb_and_found_nothing_after_a_wipe() throws Exception {
         JavaPrograms.compileExample("tcp-cluster", FreePorts.find(3), directory);
         IDS.forEach(this::start);
-        put("first", "kept");
+        put("A", "first", "k");
+        // One of the two forwards its command.
+        assertThat(ask("B", "add first e")).isEqualTo("1");
+        assertThat(ask("C", "add first pt")).isEqualTo("1");
         awaitResponse("C", "get first", "kept");
         kill("C");
-        leader = "A";
         String text = "x".repeat(500_000);
         // Notes are written again until both members have a snapshot with all of them.
         for (int i = 0; !hasFullSnapshot("A") || !hasFullSnapshot("B"); i++) {
-            put("note" + i % NOTES, text);
+            put("A", "note" + i % NOTES, text);
         }
         for (String id : List.of("A", "B")) {
             kill(id);
@@ -121,6 +118,30 @@ class TcpExampleTest {
         for (String id : List.of("A", "B")) {
             members.get(id).awaitLine("the refusal", line -> line.contains("bootstraps no cluster"));
             assertThat(members.get(id).text()).doesNotContain("became leader");
+        }
+    }
+
+    @Test
+    void the_test_of_the_forwarder_finds_a_retry_without_a_key_and_names_the_seed() throws Exception {
+        Path project = JavaPrograms.EXAMPLES.resolve("tcp-cluster/src");
+        String forwarder = Files.readString(project.resolve("main/java/notes/Forwarder.java"));
+        String withoutKey = forwarder.replace("request.command(), request.key())", "request.command())");
+        assertThat(withoutKey).isNotEqualTo(forwarder);
+        JavaPrograms.compile(
+                List.of(
+                        withoutKey,
+                        Files.readString(project.resolve("main/java/notes/Notes.java")),
+                        Files.readString(project.resolve("test/java/notes/ForwarderTest.java"))),
+                directory);
+
+        try (URLClassLoader programs = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            Class<?> test = programs.loadClass("notes.ForwarderTest");
+            Method method = test.getDeclaredMethod("each_word_is_added_once_under_partitions_and_restarts");
+
+            assertThatThrownBy(() -> ReflectionSupport.invokeMethod(method, ReflectionSupport.newInstance(test)))
+                    .isInstanceOf(SimulationException.class)
+                    .hasMessageContainingAll("a word was added twice", "this seed alone: DriverCluster.forSeeds(");
         }
     }
 
