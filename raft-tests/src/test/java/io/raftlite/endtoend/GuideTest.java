@@ -73,7 +73,7 @@ class GuideTest {
             }
         }
 
-        assertThat(run).isEqualTo(4);
+        assertThat(run).isEqualTo(5);
     }
 
     @Test

@@ -147,7 +147,7 @@ class InstallationTest {
         Readme counter = Readme.read().onPorts(ports).section("Your own state machine");
         JavaPrograms.save(counter.blocks("java").get(0), project.resolve("src/main/java"));
 
-        assertThat(run(project, "mvn -B verify")).contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0");
+        assertThat(run(project, "mvn -B verify")).contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
 
         String command = Readme.read(APPLICATION).mavenCommands().stream()
                 .filter(each -> each.contains("exec:java"))
