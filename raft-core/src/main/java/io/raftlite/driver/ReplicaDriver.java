@@ -424,7 +424,7 @@ public final class ReplicaDriver {
             return this;
         }
 
-        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. {@code DiskStorage} remembers that. */
+        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. Once it was added, {@code DiskStorage} remembers that. */
         public Builder join() {
             joins = true;
             return this;
@@ -460,11 +460,7 @@ public final class ReplicaDriver {
         }
 
         private Configuration initial() {
-            if (!joins && !founders.contains(self)) {
-                throw new IllegalArgumentException(
-                        self + " is not among the founders " + founders + "; call join() for a new member");
-            }
-            return joins ? Configuration.EMPTY : Configuration.ofVoters(founders);
+            return joins || !founders.contains(self) ? Configuration.EMPTY : Configuration.ofVoters(founders);
         }
 
         private RaftConfig.Builder settings() {
@@ -479,9 +475,18 @@ public final class ReplicaDriver {
         }
 
         private MemberStorage openStorage(RaftConfig settings, Executor saver) throws IOException {
-            return random != null
+            MemberStorage opened = random != null
                     ? new MemoryMember(random.getAsLong(), initial(), new MemoryStorage(saver))
                     : require(storage, "storage(…) or inMemory(…)").open(settings.cluster(), self, initial());
+            // Without entries, nothing shows that the id is not a typo.
+            boolean hasJoined =
+                    opened.initial().isPresent() && opened.recovered().lastIndex() > 0;
+            if (!joins && !founders.contains(self) && !hasJoined) {
+                opened.close();
+                throw new IllegalArgumentException(
+                        self + " is not among the founders " + founders + "; call join() for a new member");
+            }
+            return opened;
         }
 
         private static <T> T require(@Nullable T part, String call) {

@@ -202,6 +202,23 @@ class DriverOverHttpTest {
     }
 
     @Test
+    void a_member_that_was_added_starts_again_without_join() throws Exception {
+        IDS.forEach(id -> start(id, id));
+        addresses.put("D", URI.create("http://127.0.0.1:" + FreePorts.next()));
+        assertThatThrownBy(() -> start("D", "D")).hasMessageContaining("call join()");
+        start("D", "D", ReplicaDriver.Builder::join);
+        change(new ConfigurationChange.Add(NodeId.of("D"), addresses.get("D").toString(), true));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("D").status().appliedIndex() > 0);
+        stop("D");
+
+        start("D", "D");
+
+        write("later");
+        await().atMost(RunningProcess.LIMIT).until(() -> machines.get("D").text.equals("later"));
+    }
+
+    @Test
     void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("kept");

@@ -143,6 +143,29 @@ class DriverFaultsTest {
     }
 
     @Test
+    void a_wiped_founder_that_waits_for_all_elects_no_first_entry_beside_the_log() {
+        var cluster = journals(3, FIRST).build();
+        cluster.founders().forEach(id -> settings.put(id, builder -> builder.bootstrap(Bootstrap.ALL)));
+        cluster.founders().forEach(cluster::start);
+        String first = cluster.awaitLeader();
+        cluster.isolate(first);
+        cluster.run(Duration.ofSeconds(5));
+        cluster.await(cluster.driver(cluster.awaitLeader()).submit(new Journal(), 100L));
+        List<String> others =
+                cluster.founders().stream().filter(id -> !id.equals(first)).toList();
+        assertThat(cluster.driver(first).status().lastIndex()).isOne();
+
+        cluster.crash(others.get(0));
+        cluster.wipe(others.get(1));
+        cluster.heal();
+        cluster.start(others.get(1));
+
+        assertThat(cluster.runUntil(
+                        Duration.ofSeconds(30), () -> cluster.leader().isPresent()))
+                .isFalse();
+    }
+
+    @Test
     void wiped_founders_that_wait_for_all_ignore_what_the_third_sent_before_they_existed() {
         var cluster = founded(FIRST);
         ReplicaDriver third = cluster.driver("C");

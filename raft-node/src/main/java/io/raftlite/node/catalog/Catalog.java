@@ -71,7 +71,8 @@ public final class Catalog extends TypedMachine<CatalogCommand, String, Catalog.
 
         /** Returns whether all these nodes have registered a fixed group. */
         public boolean isFixedAt(String group, List<String> ids) {
-            return ids.stream().map(nodes::get).allMatch(node -> node != null && node.hasFixed(group));
+            return ids.stream()
+                    .allMatch(id -> nodes.containsKey(id) && nodes.get(id).hasFixed(group));
         }
 
         /** Returns whether a group of the catalog has this name, or a deleted one that may still serve. */
