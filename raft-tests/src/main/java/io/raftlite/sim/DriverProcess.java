@@ -99,7 +99,7 @@ public final class DriverProcess<M extends StateMachine> {
 
     /** Returns the simulated time. */
     public Clock clock() {
-        return world.clock::nanoTime;
+        return world.clock;
     }
 
     /** Returns random numbers that follow from the seed, and differ in each process. */

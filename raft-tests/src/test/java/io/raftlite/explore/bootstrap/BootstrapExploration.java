@@ -41,7 +41,11 @@ public final class BootstrapExploration {
         this.completion = new Completion(steps);
     }
 
-    /** @throws IllegalStateException with the violated guarantee, and the steps that lead to it */
+    /**
+     * Explores a scope.
+     *
+     * @throws IllegalStateException with the violated guarantee, and the steps that lead to it
+     */
     public static void check(BootstrapScope scope) {
         var unused = of(scope);
     }

@@ -140,7 +140,7 @@ final class Checker {
         if (!holder.isIn(lost)) {
             return Excuse.LOST_NODE_UNKNOWN;
         }
-        if (holder.process != Node.Process.DOWN && world.isConnected(survivor, holder)) {
+        if (holder.process != Node.State.DOWN && world.isConnected(survivor, holder)) {
             throw new Violation("a survivor applies its plan beside a lost node with data: " + holder.id());
         }
         return Excuse.LOST_NODE_UNREACHABLE;

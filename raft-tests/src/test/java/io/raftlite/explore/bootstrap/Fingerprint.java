@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Hashes a state to 64 bits. Founders are interchangeable, and so are the other nodes. So the nodes are first renamed in the order of
  * their own states, which gives most states that differ only in names one fingerprint.
  */
+@SuppressWarnings("EnumOrdinal") // A fingerprint lives only within one exploration.
 final class Fingerprint {
     private final World world;
 

@@ -18,6 +18,7 @@ enum Flags {
     }
 
     /** Returns the cluster id of founders with these flags. */
+    @SuppressWarnings("EnumOrdinal") // The ids need only differ.
     int cluster() {
         return ordinal() + 1;
     }

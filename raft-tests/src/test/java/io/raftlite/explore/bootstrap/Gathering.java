@@ -90,10 +90,10 @@ final class Gathering {
     private static Evidence response(World world, int from, int to) {
         Node asker = world.nodes[from];
         Node asked = world.nodes[to];
-        if (asked.process == Node.Process.DOWN || !world.isConnected(asker, asked)) {
+        if (asked.process == Node.State.DOWN || !world.isConnected(asker, asked)) {
             return Evidence.UNREACHABLE;
         }
-        if (asked.process == Node.Process.STARTING) {
+        if (asked.process == Node.State.STARTING) {
             return Evidence.STARTING;
         }
         boolean isOfSameCluster = asked.cluster == asker.cluster;

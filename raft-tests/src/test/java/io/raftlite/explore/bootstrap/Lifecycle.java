@@ -6,7 +6,7 @@ import io.raftlite.bootstrap.Decision;
 import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.LocalState;
 import io.raftlite.bootstrap.Reason;
-import io.raftlite.explore.bootstrap.Node.Process;
+import io.raftlite.explore.bootstrap.Node.State;
 import io.raftlite.explore.bootstrap.Step.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ final class Lifecycle {
         for (Kind kind : List.of(Kind.START, Kind.SLOW_START)) {
             String starts = kind == Kind.START ? "starts" : "starts slowly";
             BiConsumer<World, Node> start =
-                    kind == Kind.START ? Lifecycle::start : (world, node) -> node.process = Process.STARTING;
+                    kind == Kind.START ? Lifecycle::start : (world, node) -> node.process = State.STARTING;
             steps.add(step(kind, index, starts + " again", (world, node) -> canRestart(node), start));
             for (Flags flags : index < scope.founders() ? scope.flags() : List.<Flags>of()) {
                 steps.add(step(
@@ -69,20 +69,20 @@ final class Lifecycle {
                 Kind.OPEN,
                 index,
                 "opens its group",
-                (world, node) -> node.process == Process.STARTING,
+                (world, node) -> node.process == State.STARTING,
                 Lifecycle::start));
         steps.add(step(
                 Kind.TIMEOUT,
                 index,
                 "stops waiting for the lost nodes, and holds its plan back",
-                (world, node) -> node.process == Process.STARTING && node.decision != null,
-                (world, node) -> node.process = Process.OPEN));
+                (world, node) -> node.process == State.STARTING && node.decision != null,
+                (world, node) -> node.process = State.OPEN));
         return steps;
     }
 
     private static List<Step> operations(BootstrapScope scope, int index) {
         return List.of(
-                step(Kind.STOP, index, "stops", (world, node) -> node.process != Process.DOWN, Lifecycle::stop),
+                step(Kind.STOP, index, "stops", (world, node) -> node.process != State.DOWN, Lifecycle::stop),
                 step(
                         Kind.WIPE,
                         index,
@@ -123,7 +123,7 @@ final class Lifecycle {
     }
 
     static boolean canRestart(Node node) {
-        return node.process == Process.DOWN && node.flags != null && !node.isCondemned;
+        return node.process == State.DOWN && node.flags != null && !node.isCondemned;
     }
 
     static void format(Node node, Flags flags, int cluster) {
@@ -138,7 +138,7 @@ final class Lifecycle {
 
     /** Opens the group of a node, unless its plan waits for a lost node that is starting. */
     static void start(World world, Node node) {
-        node.process = Process.OPEN;
+        node.process = State.OPEN;
         if (node.plan != 0) {
             applyPlan(world, node);
             return;
@@ -155,7 +155,7 @@ final class Lifecycle {
         int latest = 0;
         for (Node other : world.nodes) {
             if (other.isIn(world.founders())
-                    && other.process == Process.OPEN
+                    && other.process == State.OPEN
                     && world.isConnected(node, other)
                     && other.log != null) {
                 latest = Math.max(latest, other.isRecovered() ? Math.max(other.cluster, other.plan) : other.plan);
@@ -165,7 +165,7 @@ final class Lifecycle {
     }
 
     static void stop(World world, Node node) {
-        node.process = Process.DOWN;
+        node.process = State.DOWN;
         node.isLeader = false;
         node.decision = null;
         node.forgetEvidence();
@@ -220,7 +220,7 @@ final class Lifecycle {
         world.checker.onPlanDecided(world, node, lost, decision);
         node.decision = decision;
         if (decision.reason() == Reason.LOST_NODE_STARTING) {
-            node.process = Process.STARTING;
+            node.process = State.STARTING;
         } else if (decision.action() != Reason.Action.WAIT) {
             node.cluster = node.plan;
             node.plan = 0;
@@ -230,10 +230,10 @@ final class Lifecycle {
     }
 
     private static Evidence probe(World world, Node survivor, Node lost) {
-        if (lost.process == Process.DOWN || !world.isConnected(survivor, lost)) {
+        if (lost.process == State.DOWN || !world.isConnected(survivor, lost)) {
             return Evidence.UNREACHABLE;
         }
-        if (lost.process == Process.STARTING) {
+        if (lost.process == State.STARTING) {
             return Evidence.STARTING;
         }
         // The real probe calls each copy a LOG. The rule must not care, and a mutant needs the difference.

@@ -15,7 +15,7 @@ record Log(int id, boolean isCommitted, int voters, int incarnations, int config
     }
 
     int incarnationOf(Node node) {
-        return (incarnations >> 4 * node.index) & 15;
+        return (incarnations >> (4 * node.index)) & 15;
     }
 
     /** Returns this log with a node as a voter, and with its present disk. */
@@ -23,7 +23,7 @@ record Log(int id, boolean isCommitted, int voters, int incarnations, int config
         if (incarnationOf(node) == node.incarnation) {
             return this;
         }
-        int recorded = (incarnations & ~(15 << 4 * node.index)) | (node.incarnation << 4 * node.index);
+        int recorded = (incarnations & ~(15 << (4 * node.index))) | (node.incarnation << (4 * node.index));
         return new Log(id, isCommitted, voters | node.bit(), recorded, configurationIndex + 1, isRestored);
     }
 
@@ -39,7 +39,7 @@ record Log(int id, boolean isCommitted, int voters, int incarnations, int config
     Log forcedTo(int survivors) {
         int kept = 0;
         for (int node = 0; node < World.MAX_NODES; node++) {
-            kept |= ((survivors >> node) & 1) * (15 << 4 * node);
+            kept |= ((survivors >> node) & 1) * (15 << (4 * node));
         }
         return new Log(id, true, survivors, incarnations & kept, configurationIndex, isRestored);
     }

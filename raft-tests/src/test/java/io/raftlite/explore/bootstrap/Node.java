@@ -16,7 +16,7 @@ final class Node {
     /** A recovery appends the set of its survivors to the cluster id, as one more digit to this base. */
     static final int RECOVERY = 1 << World.MAX_NODES;
 
-    enum Process {
+    enum State {
         DOWN,
         /** It responds, but has not opened its group. */
         STARTING,
@@ -45,7 +45,7 @@ final class Node {
     /** The checker's own record that a member has shown this disk to be a replacement. */
     boolean isWarned;
 
-    Process process = Process.DOWN;
+    State process = State.DOWN;
     boolean isLeader;
 
     @Nullable
@@ -104,7 +104,7 @@ final class Node {
 
     /** Returns whether it exchanges messages. With a stored plan, it only says that it has a log. */
     boolean isServing() {
-        return process == Process.OPEN && plan == 0;
+        return process == State.OPEN && plan == 0;
     }
 
     boolean isEmptyFounder() {

@@ -45,7 +45,7 @@ final class World {
         this.checker = checker;
         this.nodes = new Node[scope.nodes()];
         Arrays.setAll(nodes, Node::new);
-        scope.budgets().forEach((kind, times) -> budgets |= (long) times << 3 * kind.ordinal());
+        scope.budgets().forEach((kind, times) -> budgets |= (long) times << shift(kind));
     }
 
     /** Copies a world. */
@@ -66,12 +66,12 @@ final class World {
     }
 
     boolean allows(Step.Kind kind) {
-        return !kind.hasBudget() || ((budgets >> 3 * kind.ordinal()) & 7) > 0;
+        return !kind.hasBudget() || ((budgets >> shift(kind)) & 7) > 0;
     }
 
     void spend(Step.Kind kind) {
         if (kind.hasBudget()) {
-            budgets -= 1L << 3 * kind.ordinal();
+            budgets -= 1L << shift(kind);
         }
     }
 
@@ -92,7 +92,7 @@ final class World {
     }
 
     boolean isConnected(Node one, Node other) {
-        return !other.isIn(cuts >> MAX_NODES * one.index);
+        return !other.isIn(cuts >> (MAX_NODES * one.index));
     }
 
     /** Returns whether two nodes exchange the messages of their group. */
@@ -103,7 +103,7 @@ final class World {
     void cut(Node node, int others) {
         for (Node other : nodes) {
             if (other != node && other.isIn(others)) {
-                cuts |= (other.bit() << MAX_NODES * node.index) | (node.bit() << MAX_NODES * other.index);
+                cuts |= (other.bit() << (MAX_NODES * node.index)) | (node.bit() << (MAX_NODES * other.index));
             }
         }
     }
@@ -126,5 +126,10 @@ final class World {
     @Override
     public String toString() {
         return Arrays.stream(nodes).map(node -> "    " + node + "\n").collect(Collectors.joining());
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The budgets live only within one exploration.
+    private static int shift(Step.Kind kind) {
+        return 3 * kind.ordinal();
     }
 }
