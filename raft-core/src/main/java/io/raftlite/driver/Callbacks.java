@@ -3,54 +3,26 @@ package io.raftlite.driver;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the futures of a member on its scheduler. Their callbacks may block, so they get two threads at most, and the protocol
- * keeps the others. One thread takes the completions in their order; the second joins it only if the first is stuck.
+ * Completes the futures of a member on its scheduler. Their callbacks may block, so they get three threads at most, and the protocol
+ * keeps the others. Thread-safe.
  *
- * <p>If both are stuck, the callbacks <em>stall</em>. A future without callbacks is then completed by the timer that has noticed it,
- * and one with callbacks by a thread that waits for it; see {@link MemberFuture}. Thread-safe.
+ * <pre>
+ *   the first thread   takes the completions in their order
+ *   the second         joins it if it is stuck, so a callback can wait for a later one
+ *   the third          takes only the requests of callbacks that are still running, so those can wait for them in any way
+ * </pre>
+ *
+ * <p>If the first two are stuck, a future without callbacks is completed by the timer that has noticed it, and one with callbacks by a
+ * thread that waits for it; see {@link MemberFuture}.
  */
 final class Callbacks implements Executor {
-
-    /** What completes one future. It runs once, on the first thread that calls it. */
-    static final class Completion implements Runnable {
-        private final @Nullable CompletableFuture<?> future;
-        private @Nullable Runnable action;
-
-        Completion(@Nullable CompletableFuture<?> future, Runnable action) {
-            this.future = future;
-            this.action = action;
-        }
-
-        @Override
-        public void run() {
-            Runnable own = claim();
-            if (own != null) {
-                own.run();
-            }
-        }
-
-        private synchronized @Nullable Runnable claim() {
-            Runnable own = action;
-            action = null;
-            return own;
-        }
-
-        private synchronized boolean isClaimed() {
-            return action == null;
-        }
-
-        private boolean hasNoCallbacks() {
-            return future != null && future.getNumberOfDependents() == 0;
-        }
-    }
 
     private static final Logger logger = LoggerFactory.getLogger(Callbacks.class);
 
@@ -59,20 +31,25 @@ final class Callbacks implements Executor {
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int CHECKS_BEFORE_WARNING = 100;
 
+    /** How long a stop waits for the scheduler to begin the last callbacks. */
+    private static final int HANDOVER_MILLIS = 100;
+
     private final String name;
     private final ScheduledLoop loop;
     private final Deque<Completion> waiting = new ArrayDeque<>();
 
-    /** The threads that take completions, or are scheduled to. */
-    private int threads;
+    /** The waiting completions for the third thread. The first two may get to them earlier. */
+    private final Deque<Completion> awaited = new ArrayDeque<>();
 
-    private int inCallback;
+    /** The first two threads, if they run or are scheduled. */
+    private int scheduled;
+
+    private int running;
+    private boolean hasThirdThread;
     private long taken;
     private boolean isChecking;
-    private int stalledChecks;
-    private boolean hasStalled;
-    private volatile boolean isDrained;
-    private CompletableFuture<Void> nextStall = new CompletableFuture<>();
+    private int stuckChecks;
+    private volatile boolean isStopping;
 
     Callbacks(String name, ScheduledLoop loop) {
         this.name = name;
@@ -82,25 +59,32 @@ final class Callbacks implements Executor {
     /** Runs code of the program that completes no future of this member. */
     @Override
     public void execute(Runnable task) {
-        add(new Completion(null, task));
+        add(new Completion(null, null, task));
     }
 
     void add(Completion completion) {
-        if (isDrained && completion.hasNoCallbacks()) {
+        if (isStopping && completion.hasNoCallbacks()) {
             run(completion);
             return;
         }
-        boolean needsThread;
+        boolean needsFirstThread;
+        boolean needsThirdThread = false;
         synchronized (this) {
             waiting.add(completion);
-            needsThread = threads == 0;
-            threads = Math.max(threads, 1);
+            needsFirstThread = scheduled == 0;
+            scheduled = Math.max(scheduled, 1);
+            if (!needsFirstThread && completion.isAwaited()) {
+                awaited.add(completion);
+                needsThirdThread = !hasThirdThread;
+                hasThirdThread = true;
+            }
         }
-        if (needsThread) {
-            loop.soon(this::runAll);
-        } else {
-            checkLater();
+        if (needsFirstThread) {
+            loop.soon(this::runInOrder);
+        } else if (needsThirdThread) {
+            loop.soon(this::runAwaited);
         }
+        checkLater();
     }
 
     /** Returns whether so many futures wait for their callbacks that no request should be added. */
@@ -109,55 +93,49 @@ final class Callbacks implements Executor {
     }
 
     /** Gives the thread back after the completions that waited at its start, because other members may share it. */
-    private void runAll() {
-        int left = size();
-        while (left > 0 && runOldest()) {
-            left--;
-        }
+    private void runInOrder() {
+        int left;
         synchronized (this) {
-            if (waiting.isEmpty()) {
-                threads--;
-                return;
-            }
+            running++;
+            left = waiting.size();
         }
-        loop.soon(this::runAll);
-    }
-
-    private synchronized int size() {
-        return waiting.size();
-    }
-
-    private boolean runOldest() {
-        Completion next;
-        synchronized (this) {
-            next = waiting.poll();
-            if (next == null) {
-                return false;
-            }
-            taken++;
-            inCallback++;
-        }
-        checkLater();
-        try {
-            run(next);
-        } finally {
+        while (true) {
+            Completion next;
             synchronized (this) {
-                inCallback--;
+                if (waiting.isEmpty()) {
+                    running--;
+                    scheduled--;
+                    return;
+                }
+                if (left <= 0 && !isStopping) {
+                    running--;
+                    break;
+                }
+                next = waiting.remove();
+                left--;
+                taken++;
             }
-        }
-        return true;
-    }
-
-    /** Runs a completion on a thread that waits anyway, and returns whether there was one. That thread probably waits for a late one. */
-    boolean runNewest() {
-        Completion next;
-        synchronized (this) {
-            next = waiting.pollLast();
-        }
-        if (next != null) {
+            checkLater();
             run(next);
         }
-        return next != null;
+        loop.soon(this::runInOrder);
+    }
+
+    private void runAwaited() {
+        while (true) {
+            Completion next;
+            synchronized (this) {
+                next = awaited.poll();
+                if (next == null) {
+                    hasThirdThread = false;
+                    return;
+                }
+            }
+            // The caller may have returned meanwhile, and then this is a callback like any other.
+            if (next.isAwaited()) {
+                run(next);
+            }
+        }
     }
 
     private void run(Completion completion) {
@@ -172,7 +150,7 @@ final class Callbacks implements Executor {
     private void checkLater() {
         long seen;
         synchronized (this) {
-            if (isChecking || inCallback == 0 || waiting.isEmpty()) {
+            if (isChecking || running == 0 || waiting.isEmpty()) {
                 return;
             }
             isChecking = true;
@@ -184,29 +162,20 @@ final class Callbacks implements Executor {
     private void check(long seen) {
         boolean isStuck;
         boolean addsThread;
-        synchronized (this) {
-            isChecking = false;
-            isStuck = taken == seen && inCallback >= threads && !waiting.isEmpty();
-            addsThread = isStuck && threads < MAX_THREADS;
-            threads += addsThread ? 1 : 0;
-            stalledChecks = isStuck ? stalledChecks + 1 : 0;
-        }
-        if (addsThread) {
-            loop.soon(this::runAll);
-        } else if (isStuck) {
-            stall();
-        }
-        checkLater();
-    }
-
-    private void stall() {
-        CompletableFuture<Void> signal;
         boolean warns;
         synchronized (this) {
-            signal = nextStall;
-            nextStall = new CompletableFuture<>();
-            hasStalled = true;
-            warns = stalledChecks == CHECKS_BEFORE_WARNING;
+            isChecking = false;
+            isStuck = taken == seen && running >= scheduled && !waiting.isEmpty();
+            addsThread = isStuck && scheduled < MAX_THREADS;
+            scheduled += addsThread ? 1 : 0;
+            stuckChecks = isStuck ? stuckChecks + 1 : 0;
+            warns = stuckChecks == CHECKS_BEFORE_WARNING;
+            awaited.removeIf(Completion::hasBegun);
+        }
+        if (addsThread) {
+            loop.soon(this::runInOrder);
+        } else if (isStuck) {
+            completeWithoutCallbacks();
         }
         if (warns) {
             logger.warn(
@@ -214,8 +183,7 @@ final class Callbacks implements Executor {
                             + " own, as with thenApplyAsync(work, executor)",
                     name);
         }
-        completeWithoutCallbacks();
-        signal.complete(null);
+        checkLater();
     }
 
     private void completeWithoutCallbacks() {
@@ -225,30 +193,35 @@ final class Callbacks implements Executor {
         }
         all.stream().filter(Completion::hasNoCallbacks).forEach(this::run);
         synchronized (this) {
-            waiting.removeIf(Completion::isClaimed);
+            waiting.removeIf(Completion::hasBegun);
         }
+    }
+
+    /**
+     * Returns once the waiting callbacks no longer depend on the scheduler, which may be shut down next: a thread of it has begun them,
+     * and runs them all. Only if none begins does this thread run them, because they may wait for its caller.
+     */
+    void handOver() {
+        isStopping = true;
+        completeWithoutCallbacks();
+        for (int millis = 0; millis < HANDOVER_MILLIS && needsThread() && loop.mayWait(); millis++) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        synchronized (this) {
+            if (!needsThread()) {
+                return;
+            }
+            scheduled++;
+        }
+        runInOrder();
+    }
+
+    private synchronized boolean needsThread() {
+        return running == 0 && !waiting.isEmpty();
     }
 
     /** See {@link Scheduler#beforeWait}. */
     void beforeWait() {
         loop.beforeWait();
-    }
-
-    /** Completes when the callbacks are next found to stall. */
-    synchronized CompletableFuture<Void> nextStall() {
-        return nextStall;
-    }
-
-    /** Runs what waits on this thread, because the scheduler may end with the member. Callbacks that are known to block stay with it. */
-    void drain() {
-        isDrained = true;
-        completeWithoutCallbacks();
-        boolean mayBlock;
-        synchronized (this) {
-            mayBlock = hasStalled;
-        }
-        for (boolean hasMore = !mayBlock; hasMore; ) {
-            hasMore = runOldest();
-        }
     }
 }

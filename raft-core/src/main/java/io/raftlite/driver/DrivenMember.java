@@ -25,13 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of a {@link ReplicaDriver}: its loop, and the order in which its parts start and stop. It uses five threads of the scheduler
- * at most: one for the steps, one for the state machine, one for snapshots and files, and two for {@link Callbacks}.
+ * The life of a {@link ReplicaDriver}: its loop, and the order in which its parts start and stop. It needs one thread of the scheduler
+ * for the steps, and may use one for the state machine, one for snapshots and files, and three for {@link Callbacks}.
  */
 final class DrivenMember extends ScheduledLoop {
 
     private static final Logger logger = LoggerFactory.getLogger(ReplicaDriver.class);
 
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long a stop waits for a call of the state machine, as in a node. */
@@ -134,7 +135,7 @@ final class DrivenMember extends ScheduledLoop {
         leaders.follow(now.leader());
         if (failure == null && !isStopping()) {
             parts.bootstrap.follow(now);
-            parts.refusals.expire();
+            parts.refusals.expire(now);
             checkFilesIfDue(parts.assembly);
         }
     }
@@ -170,7 +171,7 @@ final class DrivenMember extends ScheduledLoop {
 
     /** Records a refusal that the transport has noticed; only for the loop. */
     void refused(NodeId peer, PeerRefusal.Reason reason) {
-        parts().refusals.refused(peer, reason);
+        parts().refusals.refused(peer, reason, status());
     }
 
     List<PeerRefusal> refusals() {
@@ -200,13 +201,16 @@ final class DrivenMember extends ScheduledLoop {
         applier.detach();
         applier.execute(() -> background.execute(() -> idle.complete(null)));
         if (!idle.isDone()) {
-            var unused = trySchedule(this::stopWaiting, STOP_TIMEOUT.toNanos());
-            callbacks.drain();
+            awaitIdle(clock().nanoTime() + STOP_TIMEOUT.toNanos());
+            callbacks.handOver();
         }
     }
 
-    private void stopWaiting() {
-        if (!idle.isDone()) {
+    /** Polls, because one long timer would keep a pool from terminating. */
+    private void awaitIdle(long deadlineNanos) {
+        if (!idle.isDone() && clock().nanoTime() < deadlineNanos) {
+            var unused = trySchedule(() -> awaitIdle(deadlineNanos), POLL_NANOS);
+        } else if (!idle.isDone()) {
             logger.warn(
                     "{} [STATE] stops, although a call of its state machine or a download has not returned for {} s",
                     name,
@@ -220,7 +224,7 @@ final class DrivenMember extends ScheduledLoop {
         Throwable cause = failure;
         leaders.known().completeExceptionally(refusal(cause));
         var unused = cause == null ? stopped.complete(null) : stopped.completeExceptionally(cause);
-        callbacks.drain();
+        callbacks.handOver();
     }
 
     static void close(String name, Closeable resource) {

@@ -12,11 +12,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a request to a {@link ReplicaDriver}, or one that is derived from it. A thread that waits for it completes the request
- * itself, as soon as the outcome is known. So a callback can wait for another request without a free thread of the {@link Callbacks}.
+ * itself, as soon as the outcome is known. So that wait ends even if all threads of the {@link Callbacks} are stuck.
  */
-final class MemberFuture<T> extends CompletableFuture<T> implements DeferredCompletion {
+final class MemberFuture<T> extends CompletableFuture<T> {
 
-    private record Wait(CompletableFuture<?> event, CompletableFuture<?> end) {}
+    /** The future that the replica gets. Decoding its result is part of the completion, so that it does not count as a callback. */
+    static final class Source extends CompletableFuture<Applied> implements DeferredCompletion {
+        private final MemberFuture<?> target;
+        private volatile boolean isDeferred;
+
+        private Source(MemberFuture<?> target) {
+            this.target = target;
+        }
+
+        @Override
+        public void defer(Runnable completion) {
+            target.defer(() -> {
+                isDeferred = true;
+                completion.run();
+            });
+        }
+    }
 
     private final Callbacks callbacks;
     private final Clock clock;
@@ -24,10 +40,15 @@ final class MemberFuture<T> extends CompletableFuture<T> implements DeferredComp
     /** The completion of the request, once its outcome is known. Derived futures share it. */
     private final CompletableFuture<Runnable> outcome;
 
-    private volatile @Nullable Wait lastWait;
+    private @Nullable Completion caller;
 
+    /** Completes with this future or with the outcome. It is kept, because a program may poll with a timeout. */
+    private volatile @Nullable CompletableFuture<?> doneOrKnown;
+
+    /** Creates the future of a request that the current thread makes. */
     MemberFuture(Callbacks callbacks, Clock clock) {
         this(callbacks, clock, new CompletableFuture<>());
+        this.caller = Completion.caller();
     }
 
     private MemberFuture(Callbacks callbacks, Clock clock, CompletableFuture<Runnable> outcome) {
@@ -41,9 +62,9 @@ final class MemberFuture<T> extends CompletableFuture<T> implements DeferredComp
         return new MemberFuture<>(callbacks, clock, outcome);
     }
 
-    @Override
-    public void defer(Runnable action) {
-        Callbacks.Completion completion = new Callbacks.Completion(this, action);
+    private void defer(Runnable action) {
+        Completion completion = new Completion(this, caller, action);
+        caller = null;
         outcome.complete(completion);
         callbacks.add(completion);
     }
@@ -57,39 +78,37 @@ final class MemberFuture<T> extends CompletableFuture<T> implements DeferredComp
         var unused = failure == null ? complete(value) : completeExceptionally(failure);
     }
 
-    /** Returns the future for the replica, whose result this one gets decoded. */
-    Source source(Function<Applied, T> decode) {
+    /**
+     * Returns the future for the replica. A {@code call} may also complete it directly, on the thread of the protocol.
+     *
+     * @param decode returns the future whose result this one gets
+     */
+    Source source(Function<Source, CompletableFuture<T>> decode) {
         Source source = new Source(this);
-        var unused = source.thenApply(decode).whenComplete(this::end);
+        var unused = decode.apply(source).whenComplete((value, failure) -> {
+            if (source.isDeferred) {
+                end(value, failure);
+            } else {
+                deferResult(value, failure);
+            }
+        });
         return source;
-    }
-
-    /** Decoding is part of the completion, so that it does not count as a callback. */
-    static final class Source extends CompletableFuture<Applied> implements DeferredCompletion {
-        private final DeferredCompletion target;
-
-        private Source(DeferredCompletion target) {
-            this.target = target;
-        }
-
-        @Override
-        public void defer(Runnable completion) {
-            target.defer(completion);
-        }
     }
 
     @Override
     public T join() {
-        for (CompletableFuture<?> event = outcome; !isDone(); event = proceedAfter(event)) {
-            doneOr(event).join();
+        if (!isDone()) {
+            doneOrKnown().join();
+            completeRequest();
         }
         return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        for (CompletableFuture<?> event = outcome; !isDone(); event = proceedAfter(event)) {
-            doneOr(event).get();
+        if (!isDone()) {
+            doneOrKnown().get();
+            completeRequest();
         }
         return super.get();
     }
@@ -99,40 +118,29 @@ final class MemberFuture<T> extends CompletableFuture<T> implements DeferredComp
         long startNanos = clock.nanoTime();
         long timeoutNanos = Math.max(0, unit.toNanos(timeout));
         if (!isDone()) {
-            doneOr(outcome).get(timeoutNanos, TimeUnit.NANOSECONDS);
-            outcome.getNow(() -> {}).run();
+            doneOrKnown().get(timeoutNanos, TimeUnit.NANOSECONDS);
+            completeRequest();
         }
-        // It runs no callbacks of other requests, because those may block for longer than the timeout.
         return super.get(timeoutNanos - (clock.nanoTime() - startNanos), TimeUnit.NANOSECONDS);
     }
 
-    /** Keeps its result, because each one adds to the futures that it waits for, and a program may poll with a timeout. */
-    @SuppressWarnings("ReferenceEquality") // Futures have no other equality.
-    private CompletableFuture<?> doneOr(CompletableFuture<?> event) {
-        Wait last = lastWait;
-        if (last == null || last.event != event) {
-            last = new Wait(event, CompletableFuture.anyOf(this, event).handle((value, failure) -> true));
-            lastWait = last;
+    private CompletableFuture<?> doneOrKnown() {
+        CompletableFuture<?> either = doneOrKnown;
+        if (either == null) {
+            either = CompletableFuture.anyOf(this, outcome).handle((value, failure) -> true);
+            doneOrKnown = either;
         }
-        if (!last.end.isDone()) {
+        if (!either.isDone()) {
             callbacks.beforeWait();
         }
-        return last.end;
+        return either;
     }
 
-    /**
-     * Completes the request, and returns what to wait for next. A future that is still open then depends on another one, as after
-     * {@code thenCompose}. If the callbacks stall, only the waiting threads can complete that.
-     */
-    @SuppressWarnings("ReferenceEquality") // Futures have no other equality.
-    private CompletableFuture<?> proceedAfter(CompletableFuture<?> event) {
-        if (event == outcome) {
-            outcome.getNow(() -> {}).run();
-        } else {
-            for (boolean hasMore = true; hasMore && !isDone(); ) {
-                hasMore = callbacks.runNewest();
-            }
+    /** A derived future may stay open, as after {@code thenCompose}. */
+    private void completeRequest() {
+        outcome.getNow(() -> {}).run();
+        if (!isDone()) {
+            callbacks.beforeWait();
         }
-        return callbacks.nextStall();
     }
 }

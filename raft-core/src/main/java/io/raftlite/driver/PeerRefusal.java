@@ -17,7 +17,7 @@ public record PeerRefusal(NodeId peer, Reason reason, String message) {
         MISDIRECTED,
         /** Two members have the same id. */
         SAME_ID,
-        /** The cluster was bootstrapped twice, and the two have different logs. */
+        /** The two have different logs: the cluster was recovered without one of them, or bootstrapped twice. */
         OTHER_LOG,
         /** The peer has the log from before a recovery of this member. */
         LOG_BEFORE_RECOVERY,

@@ -3,6 +3,7 @@ package io.raftlite.driver;
 import io.raftlite.Clock;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
@@ -10,6 +11,7 @@ import io.raftlite.Status;
 import io.raftlite.driver.PeerRefusal.Reason;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +35,10 @@ final class RefusalMonitor {
     private static final String REPLACE =
             "remove it at the leader, start it with join() and an empty storage, and add it again";
 
+    /** @param recorded the peer in the configuration at the first refusal */
     private record Seen(
             Reason reason,
+            Optional<Member> recorded,
             long firstNanos,
             long lastNanos,
             @Nullable PeerRefusal reported) {}
@@ -66,9 +70,12 @@ final class RefusalMonitor {
         Envelope envelope = message.envelope();
         Reason reason = reason(envelope, status);
         if (reason != null) {
-            refused(envelope.from(), reason);
+            refused(envelope.from(), reason, status);
         } else if (!seen.isEmpty() && envelope.handshake().isPresent() == message.isRequest()) {
-            if (seen.remove(envelope.from()) != null) {
+            // A peer whose messages for another member arrive here also has some for this one.
+            Seen before = seen.get(envelope.from());
+            if (before != null && before.reason != Reason.MISDIRECTED) {
+                seen.remove(envelope.from());
                 publish();
             }
         }
@@ -111,32 +118,39 @@ final class RefusalMonitor {
     }
 
     /** Records a refusal, also one of the transport. */
-    void refused(NodeId peer, Reason reason) {
+    void refused(NodeId peer, Reason reason, Status status) {
         long now = clock.nanoTime();
         Seen before = seen.get(peer);
         if (before == null || before.reason != reason) {
             if (before != null || seen.size() < MAX_PEERS) {
-                seen.put(peer, new Seen(reason, now, now, null));
+                seen.put(peer, new Seen(reason, status.configuration().member(peer), now, now, null));
                 publish();
             }
             return;
         }
         if (before.reported != null || now - before.firstNanos < timeoutNanos) {
-            seen.put(peer, new Seen(reason, before.firstNanos, now, before.reported));
+            seen.put(peer, new Seen(reason, before.recorded, before.firstNanos, now, before.reported));
             return;
         }
         PeerRefusal refusal = new PeerRefusal(peer, reason, describe(peer, reason));
         logger.warn("{} [PEER] {}", config.name(), refusal.message());
-        seen.put(peer, new Seen(reason, before.firstNanos, now, refusal));
+        seen.put(peer, new Seen(reason, before.recorded, before.firstNanos, now, refusal));
         publish();
     }
 
-    /** Forgets the peers that no longer call. */
-    void expire() {
-        if (!seen.isEmpty()
-                && seen.values().removeIf(peer -> clock.nanoTime() - peer.lastNanos > 4 * timeoutNanos + GRACE_NANOS)) {
+    /** Forgets the peers that no longer call, or that were removed or replaced. A follower would not hear their successors. */
+    void expire(Status status) {
+        if (!seen.isEmpty() && seen.entrySet().removeIf(peer -> isOver(peer.getKey(), peer.getValue(), status))) {
             publish();
         }
+    }
+
+    private boolean isOver(NodeId peer, Seen refusal, Status status) {
+        Optional<Long> before = refusal.recorded.map(Member::incarnation);
+        Optional<Long> now = status.configuration().member(peer).map(Member::incarnation);
+        boolean isFirstRecord = before.equals(Optional.of(0L)) && now.isPresent();
+        return (!now.equals(before) && !isFirstRecord)
+                || clock.nanoTime() - refusal.lastNanos > 4 * timeoutNanos + GRACE_NANOS;
     }
 
     private void publish() {
@@ -157,8 +171,10 @@ final class RefusalMonitor {
                         + " for; correct the addresses in the transport";
             case SAME_ID -> "another member has the id " + self + "; give each member an id of its own";
             case OTHER_LOG ->
-                self + " and " + peer + " have different logs, because the cluster was bootstrapped twice; choose one,"
-                        + " and start the members of the other with join() and an empty storage";
+                self + " and " + peer
+                        + " have different logs, because the cluster was recovered without one of them, or"
+                        + " bootstrapped twice; keep the recovered side, or else the one with the data that you need, and"
+                        + " start the members of the other with join() and an empty storage";
             case LOG_BEFORE_RECOVERY ->
                 peer + " has the log from before the recovery of " + self
                         + "; start it with join() and an empty storage, and add it at the leader";

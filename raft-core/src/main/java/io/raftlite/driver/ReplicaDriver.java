@@ -16,7 +16,6 @@ import io.raftlite.bootstrap.Evidence;
 import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
-import io.raftlite.replica.DeferredCompletion;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
@@ -59,8 +58,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the leader takes commands; any other member fails them with {@link RaftException.NotLeader}, which names the leader. Every
  * member serves reads. A request ends with a result or a {@link RaftException} within {@link RaftConfig#requestTimeout}.
  *
- * <p>Callbacks of futures run on the scheduler, or on a thread that waits for their future. They may block, also on another future of
- * the member: they get two threads at most, so the protocol and the timeouts keep running.
+ * <p>Callbacks of futures run on the scheduler, or on a thread that waits for their future. They may block, also for requests that they
+ * make: they get three threads at most, so the protocol and the timeouts keep running.
  */
 public final class ReplicaDriver {
 
@@ -278,25 +277,23 @@ public final class ReplicaDriver {
      * @param request runs in a step, must not block, and must not keep the replica. Its exception fails the future
      */
     public CompletableFuture<Applied> call(BiConsumer<Replica, CompletableFuture<Applied>> request) {
-        MemberFuture<Applied> result = newFuture();
-        request(request, result);
-        return result;
+        return request(request, source -> source);
     }
 
     private <T> CompletableFuture<T> call(
             BiConsumer<Replica, CompletableFuture<Applied>> request, Function<Applied, T> decode) {
-        MemberFuture<T> decoded = newFuture();
-        request(request, decoded.source(decode));
-        return decoded;
+        return request(request, source -> source.thenApply(decode));
     }
 
-    private <F extends CompletableFuture<Applied> & DeferredCompletion> void request(
-            BiConsumer<Replica, CompletableFuture<Applied>> request, F result) {
+    private <T> CompletableFuture<T> request(
+            BiConsumer<Replica, CompletableFuture<Applied>> request,
+            Function<MemberFuture.Source, CompletableFuture<T>> decode) {
         if (loop.callbacks().isFull()) {
-            result.completeExceptionally(
+            return CompletableFuture.failedFuture(
                     new RaftException.Overloaded("too many results wait, because callbacks of this member block"));
-            return;
         }
+        MemberFuture<T> future = newFuture();
+        MemberFuture.Source result = future.source(decode);
         Consumer<Throwable> fail = failure -> result.defer(() -> result.completeExceptionally(failure));
         loop.request(
                 replica -> {
@@ -310,6 +307,7 @@ public final class ReplicaDriver {
                     }
                 },
                 fail::accept);
+        return future;
     }
 
     /** Returns the status after the last step. */
@@ -323,8 +321,8 @@ public final class ReplicaDriver {
 
     /**
      * Stops the member, which fails its open requests, and returns {@link #stopped}. The scheduler may be shut down as soon as this
-     * returns. So unless a step or the state machine is running, this thread closes the transport and the storage, and runs the last
-     * callbacks.
+     * returns. So unless a step or the state machine is running, this thread closes the transport and the storage. It runs the last
+     * callbacks only if the scheduler has no free thread for them.
      */
     public CompletableFuture<Void> stop() {
         loop.stop();

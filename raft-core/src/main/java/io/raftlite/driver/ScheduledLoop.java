@@ -35,6 +35,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
         return clock;
     }
 
+    boolean mayWait() {
+        return scheduler.mayWait();
+    }
+
     void beforeWait() {
         scheduler.beforeWait();
     }

@@ -9,8 +9,8 @@ public interface Scheduler {
     /**
      * Runs a task after a delay, never during this call. Called on any thread. An exception halts the member.
      *
-     * <p>A member runs up to five tasks at a time: the protocol, the state machine, the work on snapshots and files, and two callbacks
-     * of futures. With fewer threads for each member, the slow ones among them may delay heartbeats.
+     * <p>Give each member five threads. The protocol needs one at all times. The others are for the state machine, the work on
+     * snapshots and files, and callbacks of futures, which take a second and a third thread only while they block.
      */
     void schedule(Runnable task, long delay, TimeUnit unit);
 
@@ -19,4 +19,9 @@ public interface Scheduler {
      * simulation, throws here, because that wait would never end.
      */
     default void beforeWait() {}
+
+    /** Returns whether tasks can run while a thread waits. If not, as in a simulation, a stop runs the last callbacks at once. */
+    default boolean mayWait() {
+        return true;
+    }
 }

@@ -10,7 +10,7 @@
  * <pre>
  *   {@link MemberAssembly}    makes a member, for a driver and for each group of a node: the bootstrap rule, {@link FileMonitor}
  *   {@link DrivenMember}      the loop of a driver, and the order in which its parts start and stop
- *   {@link Callbacks}         completes the {@link MemberFuture futures} of a program, on two threads at most
+ *   {@link Callbacks}         completes the {@link MemberFuture futures} of a program, on three threads at most
  *   {@link DriverBootstrap}   gathers the evidence for the bootstrap rule from messages
  *   {@link RefusalMonitor}    says why a peer is refused
  * </pre>

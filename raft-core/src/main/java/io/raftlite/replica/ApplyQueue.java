@@ -331,7 +331,7 @@ final class ApplyQueue {
         onApplier(() -> {
             CompletionBatch results = new CompletionBatch();
             List<Long> served = new ArrayList<>();
-            while (!ready.isEmpty() && !results.areLarge()) {
+            while (!ready.isEmpty() && !results.areLarge() && !applier.isStopped()) {
                 Requests.Open read = ready.remove();
                 served.add(read.id());
                 runQuery(read, term, atTarget, results);

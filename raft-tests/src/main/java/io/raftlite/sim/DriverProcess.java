@@ -203,6 +203,11 @@ public final class DriverProcess<M extends StateMachine> {
         }
 
         @Override
+        public boolean mayWait() {
+            return false;
+        }
+
+        @Override
         public void beforeWait() {
             SimulationException failure = new SimulationException(
                     "join() or get() waits for an open future of " + id()

@@ -106,6 +106,7 @@ final class ImportRulesTest {
                     "java.util.concurrent.ExecutionException",
                     "java.util.concurrent.TimeUnit",
                     "java.util.concurrent.TimeoutException",
+                    "java.util.concurrent.locks.LockSupport",
                     "java.util.stream.IntStream",
                     CORE,
                     REPLICA,

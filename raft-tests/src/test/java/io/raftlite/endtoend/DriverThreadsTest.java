@@ -138,6 +138,33 @@ class DriverThreadsTest {
     }
 
     @Test
+    void callbacks_may_wait_for_their_requests_through_a_plain_future() throws Exception {
+        ReplicaDriver member = leader();
+
+        CompletableFuture<Void> all =
+                withCallbacks(member, 8, total -> CompletableFuture.allOf(member.read(() -> 1), member.read(() -> 2))
+                        .join());
+
+        assertThat(all).succeedsWithin(RunningProcess.LIMIT);
+    }
+
+    @Test
+    void a_call_that_completes_its_own_future_runs_no_callback_in_the_step() throws Exception {
+        ReplicaDriver member = leader();
+        CompletableFuture<Applied> applied = member.takeSnapshot();
+        applied.get(1, MINUTES);
+
+        CompletableFuture<Integer> read = member.call((replica, result) -> {
+                    released.join();
+                    result.complete(applied.join());
+                })
+                .thenApply(result -> member.read(() -> 7).join());
+        released.complete(null);
+
+        assertThat(read).succeedsWithin(RunningProcess.LIMIT).isEqualTo(7);
+    }
+
+    @Test
     void a_callback_may_wait_for_a_later_callback_of_its_batch() throws Exception {
         ReplicaDriver member = leader();
         CompletableFuture<Void> second = new CompletableFuture<>();
@@ -203,6 +230,28 @@ class DriverThreadsTest {
                         .status()
                         .isLeader())
                 .isTrue();
+    }
+
+    @Test
+    void the_last_callbacks_run_on_the_scheduler_although_it_is_shut_down_at_once() throws Exception {
+        ReplicaDriver member = leader();
+        CompletableFuture<Void> first = new CompletableFuture<>();
+        AtomicInteger blocked = new AtomicInteger();
+        CompletableFuture<Void> stalled = withCallbacks(member, 3, total -> {
+            blocked.incrementAndGet();
+            return first.join();
+        });
+        await().atMost(RunningProcess.LIMIT).until(() -> blocked.get() == 2);
+        await().atMost(RunningProcess.LIMIT).until(member.read(() -> 1)::isDone);
+        first.complete(null);
+        stalled.get(1, MINUTES);
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        var unused = member.stopped().thenRun(() -> called.complete(null));
+
+        var unusedStop = member.stop();
+        pool.shutdownNow();
+
+        assertThat(called).succeedsWithin(RunningProcess.LIMIT);
     }
 
     @Test

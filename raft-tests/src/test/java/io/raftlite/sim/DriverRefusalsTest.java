@@ -7,7 +7,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.ConfigurationChange;
+import io.raftlite.EntryId;
+import io.raftlite.Envelope;
+import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.RaftConfig;
 import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.PeerRefusal.Reason;
 import io.raftlite.driver.ReplicaDriver;
@@ -87,6 +91,37 @@ class DriverRefusalsTest {
         cluster.join("D");
 
         assertRepaired("D");
+    }
+
+    @Test
+    void messages_for_another_member_are_reported_between_those_for_this_one() {
+        String follower = leader.equals("A") ? "B" : "A";
+        RaftConfig sender = cluster.driver(leader).config();
+        Envelope wrong = new Envelope(sender.cluster(), sender.self(), NodeId.of("D"), sender.incarnation(), 1, 1);
+
+        for (int round = 0; round < 10; round++) {
+            cluster.driver(follower).receive(new Message.PreVoteRequest(wrong, 1, EntryId.ZERO));
+            cluster.run(Duration.ofMillis(300));
+        }
+
+        assertRefusalIsListedAndLoggedOnce(follower, leader, Reason.MISDIRECTED);
+    }
+
+    @Test
+    void a_follower_forgets_the_refusal_of_a_member_that_was_removed() {
+        List<String> followers =
+                cluster.founders().stream().filter(id -> !id.equals(leader)).toList();
+        cluster.wipe(followers.get(0));
+        cluster.start(followers.get(0));
+        cluster.run(LONG);
+        assertRefusalIsListedAndLoggedOnce(followers.get(1), followers.get(0), Reason.PEER_WIPED);
+        cluster.crash(followers.get(0));
+
+        cluster.await(cluster.driver(leader)
+                .change(ConfigurationChange.of(new ConfigurationChange.Remove(NodeId.of(followers.get(0))))));
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(cluster.driver(followers.get(1)).refusals()).isEmpty();
     }
 
     @Test
