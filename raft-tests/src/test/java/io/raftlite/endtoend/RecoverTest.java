@@ -504,6 +504,7 @@ class RecoverTest {
 
     @ParameterizedTest
     @CsvSource({"false, STREAM", "false, JSON", "true, STREAM"})
+    @Tag("long")
     void lost_founders_that_start_before_their_survivor_wait_for_it_and_join_after_a_restart(boolean groups, Wire wire)
             throws Exception {
         hasGroups = groups;
@@ -534,6 +535,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void an_empty_founder_remembers_a_recovered_cluster_that_has_responded_late() throws Exception {
         found("A,B,C");
         catchUp("B", "");
@@ -551,6 +553,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_lost_node_that_was_recovered_itself_holds_a_plan_back() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -571,6 +574,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_sole_founder_that_starts_from_a_backup_halts_for_the_leader_of_its_members() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -594,6 +598,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_starts_although_its_contact_has_begun_from_a_backup_and_helps_to_halt_it() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -620,6 +625,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_fixed_group_that_the_catalog_lists_at_all_founders_waits_for_all() throws Exception {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);
@@ -644,6 +650,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void an_old_member_without_a_leader_does_not_halt_a_sole_founder_that_has_received_a_restore() throws Exception {
         found("A,B,C");
         await().atMost(WAIT).until(() -> plain.get("B").status().configuration().members().stream()
@@ -665,6 +672,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_survivor_waits_for_an_empty_lost_node_that_has_not_opened_its_fixed_group() throws Exception {
         hosts.reserve("A", "B");
         Function<String, NodeConfig> config = id -> NodeConfig.builder("raft", id, addresses)
@@ -700,6 +708,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_fixed_group_that_is_added_later_needs_only_a_majority() throws Exception {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);
