@@ -626,6 +626,24 @@ class RecoverTest {
 
     @Test
     @Tag("long")
+    void a_member_with_groups_is_refused_if_its_contact_has_begun_another_cluster() throws Exception {
+        hasGroups = true;
+        found("A,B");
+        create("orders", "A,B");
+        stop("A,B");
+        wipe("A");
+        NodeConfig alone = NodeConfig.builder("raft", "A", Map.of("A", addresses.get("A")))
+                .data(directory.resolve("A"))
+                .build();
+        hosts.put("A", RaftGroups.builder(alone).stores().start());
+
+        assertThatThrownBy(() -> hosts.put(
+                        "B", RaftGroups.builder(joining("B", "A")).stores().start()))
+                .hasMessageContaining("holds the data of node B");
+    }
+
+    @Test
+    @Tag("long")
     void a_fixed_group_that_the_catalog_lists_at_all_founders_waits_for_all() throws Exception {
         hasGroups = true;
         flags = builder -> builder.bootstrap(Bootstrap.ALL);

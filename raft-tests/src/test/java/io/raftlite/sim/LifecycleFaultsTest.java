@@ -34,6 +34,7 @@ class LifecycleFaultsTest {
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
 
     private static final List<Long> FAILED_ONCE = List.of(
+            18L,
             469L,
             561L,
             575L,

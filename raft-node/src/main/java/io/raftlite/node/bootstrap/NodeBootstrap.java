@@ -190,9 +190,11 @@ public final class NodeBootstrap {
         }
         Optional<Birth> there = ask(config, peers);
         if (there.isPresent() && !there.get().cluster().equals(known.cluster())) {
-            if (there.get().clusterName().equals(known.clusterName()) && isContactMember(config)) {
-                // Only a leader halts a founder that has started from a backup, and this node may be needed to elect
-                // one.
+            // A node with groups takes no --restore.
+            boolean mayBeRestored =
+                    config.group().name().isEmpty() && there.get().clusterName().equals(known.clusterName());
+            if (mayBeRestored && isContactMember(config)) {
+                // Only a leader halts a founder that has started from a backup, and it may need this node's vote.
                 logger.warn(
                         "{} [MEMBER] continues in the cluster of its data, although its member at {} has begun another one",
                         config.name(),
