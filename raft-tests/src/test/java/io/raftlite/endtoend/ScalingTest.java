@@ -331,7 +331,10 @@ class ScalingTest {
 
         assertThat(awaitDoctor(add)).contains("members remove raft-lite-2");
         runClient("members remove raft-lite-2 --yes");
-        runClient(add);
+        // The pod keeps asking to join, and may be first. The cluster then refuses to add it twice.
+        try (RunningProcess adding = run("raft-client -e " + url(service) + " " + add, service)) {
+            assertThat(adding.awaitExit(RunningProcess.LIMIT)).as(adding::text).isIn(0, 5);
+        }
 
         awaitProbe(2, startupProbe);
         try (RaftClient client = RaftClient.connect(url(0))) {
