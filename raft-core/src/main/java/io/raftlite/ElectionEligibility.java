@@ -88,13 +88,14 @@ final class ElectionEligibility {
 
     /**
      * Returns whether this server can run for leader: it votes, its disk keeps up, no earlier candidacy is being
-     * written, and its log is not about to be replaced.
+     * written, its log is not about to be replaced, and is not {@linkplain KnownCommit known} to lack committed entries.
      */
     boolean canCampaign(long now) {
         return mayVote()
                 && server.outbox().isTermDurable()
                 && now < server.diskStallNanos()
-                && !server.snapshots().isWriting();
+                && !server.snapshots().isWriting()
+                && !server.knownCommit().isBeyond(server.log().lastIndex());
     }
 
     /**

@@ -334,7 +334,9 @@ final class Follower extends Role {
             return;
         }
         for (Entry entry : request.entries()) {
-            appendIfAbsent(entry);
+            if (appendIfAbsent(entry) && entry.type() == Entry.Type.CONFIGURATION) {
+                server.knownCommit().tookConfiguration(request.leaderCommit());
+            }
         }
         server.logClock().contacted(server.term(), contactNanos);
         long match = request.lastIndex();
@@ -345,7 +347,7 @@ final class Follower extends Role {
                         new AppendResponse(envelope, server.term(), true, match, EntryId.ZERO, request.readSequence()));
     }
 
-    private void appendIfAbsent(Entry entry) {
+    private boolean appendIfAbsent(Entry entry) {
         RaftLog log = server.log();
         if (entry.index() <= server.immutableIndex()) {
             // Terms never fall along a log, so an entry below the base has a later term only in the gap of a jump.
@@ -359,15 +361,16 @@ final class Follower extends Role {
                     entry.index() <= log.base().index() || log.term(entry.index()) == entry.term(),
                     "a committed entry is never overwritten",
                     "the leader sent " + entry + ", commit index " + server.commitIndex() + ", our " + log);
-            return;
+            return false;
         }
         if (entry.index() <= log.lastIndex()) {
             if (log.term(entry.index()) == entry.term()) {
-                return;
+                return false;
             }
             server.truncateFrom(entry.index(), "the leader has " + entry);
         }
         server.append(entry);
+        return true;
     }
 
     @Override
@@ -445,10 +448,22 @@ final class Follower extends Role {
             verifiedIndex = Math.max(verifiedIndex, server.commitIndex());
             server.outbox().sendAfterWrites(snapshotResponse(offer, server.commitIndex(), false));
         } else {
-            server.outbox()
-                    .sendAfterTerm(
-                            snapshotResponse(offer, 0, server.snapshots().fetch(from, offer.session(), snapshot)));
+            fetch(offer);
         }
+    }
+
+    private void fetch(InstallSnapshot offer) {
+        SnapshotMeta snapshot = offer.snapshot();
+        if (snapshot.configurationIndex() > server.configurations().latest().index()) {
+            if (leaderCommit == 0) {
+                // KnownCommit needs the leader's commit index. The next heartbeat has it, and the offer is repeated
+                // with that.
+                return;
+            }
+            server.knownCommit().offered(leaderCommit);
+        }
+        boolean hasFailed = server.snapshots().fetch(offer.envelope().from(), offer.session(), snapshot);
+        server.outbox().sendAfterTerm(snapshotResponse(offer, 0, hasFailed));
     }
 
     private InstallSnapshotResponse snapshotResponse(InstallSnapshot offer, long match, boolean failed) {

@@ -473,13 +473,27 @@ final class Leader extends Role {
 
     @Override
     void change(long request, ConfigurationChange change) {
+        if (!refusesChange(request)) {
+            membership.change(request, change);
+        }
+    }
+
+    @Override
+    void repair(long request, RepairStep step) {
+        if (!refusesChange(request)) {
+            membership.repair(request, step);
+        }
+    }
+
+    private boolean refusesChange(long request) {
         if (!transferTarget().isNone()) {
             server.fail(request, 1, new RaftException.NotLeader(transferTarget()));
         } else if (server.jump() != null) {
             server.fail(request, 1, jumping());
         } else {
-            membership.change(request, change);
+            return false;
         }
+        return true;
     }
 
     @Override

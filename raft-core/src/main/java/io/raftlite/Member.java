@@ -7,15 +7,15 @@ package io.raftlite;
  * @param address where it is reached now; interpreted by the transport
  * @param kind whether it votes
  * @param incarnation the incarnation of this member, or 0 if not yet known. Another incarnation, which means a wiped
- *     disk, is refused until the member is removed and added again
+ *     disk, is refused until the member is {@linkplain RepairStep repaired}
  */
 public record Member(NodeId id, String address, Kind kind, long incarnation) implements Comparable<Member> {
     /** The maximum length of an address. */
     public static final int MAX_ADDRESS_CHARACTERS = 1_024;
 
     /**
-     * The incarnation that no server has. A leader gives it to a member that lacks entries which it had confirmed, so
-     * that every server refuses the member until it is removed and added again.
+     * The incarnation that no server has. A leader gives it to a member that lacks entries which it had confirmed, and
+     * in the first {@linkplain RepairStep step of a repair}. Every server refuses the member until the second step.
      */
     public static final long NO_DISK = EntryId.MAX;
 
@@ -86,6 +86,11 @@ public record Member(NodeId id, String address, Kind kind, long incarnation) imp
     /** Returns whether this member is refused because it lacked entries which it had confirmed. */
     public boolean isForgetful() {
         return incarnation == NO_DISK;
+    }
+
+    /** Returns whether the first {@linkplain RepairStep step of a repair} is taken: it has no vote, and every disk of it is refused. */
+    public boolean isBarred() {
+        return isForgetful() && (kind == Kind.JOINING || kind == Kind.LEARNER);
     }
 
     /** Returns whether a server with this incarnation is, or may be, this member. */

@@ -2,6 +2,7 @@ package io.raftlite;
 
 import io.raftlite.RaftException.Rejected.Reason;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -75,6 +76,13 @@ final class MembershipChanger {
 
     /** Begins a change, or refuses it with the reason. */
     void change(long request, ConfigurationChange change) {
+        if (mayBegin(request, change.expectedIndex())) {
+            begin(request, change, server.configuration());
+        }
+    }
+
+    /** Returns whether a change can begin now, and else fails its request. */
+    private boolean mayBegin(long request, long expectedIndex) {
         Configuration before = server.configuration();
         long index = server.configurations().latest().index();
         if (server.commitIndex() < noOpIndex) {
@@ -84,14 +92,12 @@ final class MembershipChanger {
                     new RaftException.Overloaded("this leader was elected a moment ago; try again shortly"));
         } else if (before.isJoint() || index > server.commitIndex()) {
             reject(request, Reason.CONFLICT, "another change is in progress since index " + index + ": " + before);
-        } else if (change.expectedIndex() != 0 && change.expectedIndex() != index) {
-            reject(
-                    request,
-                    Reason.CONFLICT,
-                    "the configuration is that of index " + index + ", not " + change.expectedIndex());
+        } else if (expectedIndex != 0 && expectedIndex != index) {
+            reject(request, Reason.CONFLICT, "the configuration is that of index " + index + ", not " + expectedIndex);
         } else {
-            begin(request, change, before);
+            return true;
         }
+        return false;
     }
 
     private void begin(long request, ConfigurationChange change, Configuration before) {
@@ -121,8 +127,50 @@ final class MembershipChanger {
                             + " are reachable: the cluster would lose its majority");
             return;
         }
-        append(before.enterJoint(after));
+        enter(request, after);
+    }
+
+    private void enter(long request, Configuration after) {
+        append(server.configuration().enterJoint(after));
         server.track(request, server.log().lastId(), 1);
+    }
+
+    /** Takes a step of a repair, or refuses it with the reason. */
+    void repair(long request, RepairStep step) {
+        if (!mayBegin(request, step.expectedIndex())) {
+            return;
+        }
+        Member member = server.configuration().member(step.member()).orElse(null);
+        if (member == null) {
+            reject(request, Reason.INVALID_CHANGE, step.member() + " is not a member");
+        } else if (step.kind() == RepairStep.Kind.BAR) {
+            bar(request, member, step.force());
+        } else if (member.isBarred()) {
+            enter(request, server.configuration().with(member.boundTo(0)));
+        } else {
+            reject(request, Reason.INVALID_CHANGE, member.id() + " is not barred, which is the first step of a repair");
+        }
+    }
+
+    private void bar(long request, Member member, boolean force) {
+        NodeId id = member.id();
+        List<NodeId> voters = server.configuration().voters();
+        long others = voters.stream()
+                .filter(voter -> !voter.equals(id) && isLive(voter))
+                .count();
+        if (id.equals(server.self())) {
+            reject(request, Reason.INVALID_CHANGE, id + " leads; transfer the leadership first");
+        } else if (!force && !member.isForgetful() && isLive(id)) {
+            reject(request, Reason.INVALID_CHANGE, id + " follows the leader, so it needs no repair");
+        } else if (others * 2 <= voters.size()) {
+            reject(
+                    request,
+                    Reason.UNSAFE,
+                    "without " + id + ", only " + others + " of the voters " + voters + " are reachable");
+        } else {
+            Member.Kind kind = member.kind() == Member.Kind.LEARNER ? Member.Kind.LEARNER : Member.Kind.JOINING;
+            enter(request, server.configuration().with(member.as(kind).boundTo(Member.NO_DISK)));
+        }
     }
 
     private boolean isLive(NodeId id) {
@@ -246,6 +294,7 @@ final class MembershipChanger {
         return id.equals(server.self())
                 || (isLive(id)
                         && !peers.apply(id).isForgetful()
+                        && server.configuration().incarnationOf(id) != Member.NO_DISK
                         && peers.apply(id).catchUp().keepsUp(server.now()));
     }
 

@@ -252,6 +252,13 @@ public final class Raft {
         }
     }
 
+    /** Takes a step of a repair, if this server leads. The result is like that of a {@link #change}. */
+    public void repair(long request, RepairStep step) {
+        if (admit(request, 1)) {
+            wokenRole().repair(request, step);
+        }
+    }
+
     /**
      * Transfers leadership to {@code target}, or to the voter with the best log if that is {@link NodeId#NONE}. It is
      * canceled after an election timeout, even if it is requested again meanwhile. Dissertation §3.10 "Leadership

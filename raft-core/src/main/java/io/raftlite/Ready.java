@@ -53,7 +53,7 @@ public record Ready(
      * @param sequence strictly increasing
      * @param hardState the new term and vote
      * @param commitHint the commit index, a hint for the next start. Keep it: it is how a server knows that the id of its log
-     *     is committed
+     *     is committed. It may be above the last entry while the server catches up
      * @param install a received snapshot, already durable under its own name, that becomes the base of the log before
      *     the rest of this record is applied: every entry at or below its index is removed, and every later one from
      *     {@code truncateFrom} on

@@ -86,7 +86,7 @@ final class Replication {
     void configurationChanged() {
         ConfigurationHistory.At latest = server.configurations().latest();
         for (PeerState peer : List.copyOf(peers.values())) {
-            if (!latest.configuration().contains(peer.id())) {
+            if (!latest.configuration().contains(peer.id()) || isReadmitted(peer.id(), latest)) {
                 unpin(peer);
                 peers.remove(peer.id());
             }
@@ -107,6 +107,16 @@ final class Replication {
             find(member.id())
                     .ifPresent(peer -> setVoter(peer, latest.configuration().isVoter(member.id())));
         }
+    }
+
+    /** Returns whether a configuration ends a {@linkplain RepairStep bar}. What is known of the peer is then about a disk that is gone. */
+    private boolean isReadmitted(NodeId id, ConfigurationHistory.At latest) {
+        return latest.configuration().incarnationOf(id) == 0
+                && server.configurations()
+                                .at(latest.index() - 1)
+                                .configuration()
+                                .incarnationOf(id)
+                        == Member.NO_DISK;
     }
 
     /**
@@ -382,7 +392,7 @@ final class Replication {
                             Tag.MEMBER,
                             "{} forgot entries that it had confirmed: it has them up to index={} at most, and confirmed"
                                     + " index={}. It runs on an old copy of its data, or its disk lost writes. It is"
-                                    + " refused until it is removed and added again, or replaced",
+                                    + " refused until it is repaired",
                             peer.id(),
                             hint.index(),
                             peer.progress().matchIndex());

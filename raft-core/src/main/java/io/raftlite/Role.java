@@ -86,6 +86,11 @@ abstract sealed class Role implements Message.Handler permits Follower, PreCandi
         server.fail(request, 1, new RaftException.NotLeader(leader()));
     }
 
+    /** Takes a step of a repair; only a leader can. */
+    void repair(long request, RepairStep step) {
+        server.fail(request, 1, new RaftException.NotLeader(leader()));
+    }
+
     /** Starts a transfer of leadership; only a leader can. */
     void transfer(long request, NodeId target) {
         server.fail(request, 1, new RaftException.NotLeader(leader()));

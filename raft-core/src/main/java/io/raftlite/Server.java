@@ -25,6 +25,7 @@ final class Server {
     private final PersistQueue writes;
     private final Outbox outbox;
     private final ApplyCursor cursor;
+    private final KnownCommit knownCommit;
     private final ProposalTracker proposals;
     private final SeededRandom random;
     private final TermFilter termFilter = new TermFilter(this);
@@ -62,6 +63,7 @@ final class Server {
         this.writes = new PersistQueue(log.lastIndex());
         this.outbox = new Outbox(transport, writes);
         this.cursor = cursor(recovered);
+        this.knownCommit = KnownCommit.of(recovered, configurations.latest());
         this.proposals = new ProposalTracker();
         this.random = new SeededRandom(config.seed(), config.self());
         this.voting = new Voting(this);
@@ -81,8 +83,8 @@ final class Server {
         if (config.leaseReads() && term > 0) {
             voting.started(now());
         }
-        if (recovered.commitHint() > log.lastIndex()) {
-            logger.warn(
+        if (knownCommit.isBeyond(log.lastIndex())) {
+            logger.info(
                     Tag.DISK,
                     "the log ends at {}, but index={} was committed: the missing entries must come from the other"
                             + " members",
@@ -98,10 +100,7 @@ final class Server {
                 configuration());
     }
 
-    /**
-     * Restores the commit index. The one on disk is a hint, which may have been written before its entries were
-     * durable, so it is limited to the last index of the log.
-     */
+    /** Restores the commit index. The hint on disk may be above the log; see {@link KnownCommit}. */
     private static ApplyCursor cursor(RecoveredState recovered) {
         long base = recovered.base().index();
         return new ApplyCursor(base, Math.max(base, Math.min(recovered.commitHint(), recovered.lastIndex())));
@@ -117,6 +116,7 @@ final class Server {
         this.writes = other.writes.copy();
         this.outbox = other.outbox.copy(transport, writes);
         this.cursor = other.cursor.copy();
+        this.knownCommit = other.knownCommit.copy();
         this.proposals = other.proposals.copy();
         this.random = other.random.copy();
         this.loads.addAll(other.loads);
@@ -163,6 +163,7 @@ final class Server {
         voting.hash(hash, now);
         snapshots.hash(hash);
         cursor.hash(hash);
+        knownCommit.hash(hash, commitIndex());
         random.hash(hash);
         log.hash(hash);
         writes.hash(hash, now);
@@ -185,7 +186,7 @@ final class Server {
     /** Returns the changes of term, vote and log since the last call as one write, if there are any. */
     Optional<Ready.Persist> takePersist() {
         return writes.isForming()
-                ? Optional.of(writes.take(new HardState(term, votedFor), commitIndex(), now()))
+                ? Optional.of(writes.take(new HardState(term, votedFor), knownCommit.hint(commitIndex()), now()))
                 : Optional.empty();
     }
 
@@ -241,6 +242,7 @@ final class Server {
     /** Handles a downloaded snapshot: the log starts again after it, unless it already has those entries. */
     void snapshotReceived(NodeId from, long session, SnapshotMeta snapshot) {
         if (snapshots.received(from, session, snapshot)) {
+            knownCommit.tookSnapshot();
             resetTo(snapshot);
         }
     }
@@ -653,6 +655,10 @@ final class Server {
 
     ProposalTracker proposals() {
         return proposals;
+    }
+
+    KnownCommit knownCommit() {
+        return knownCommit;
     }
 
     ApplyCursor cursor() {

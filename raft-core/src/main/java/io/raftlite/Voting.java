@@ -122,6 +122,8 @@ final class Voting {
             refuse(request, "it would found another log, or counts on an earlier member with our id");
         } else if (!request.lastLog().isAtLeastAsUpToDateAs(ours)) {
             refuse(request, "its log ends at " + request.lastLog() + ", ours at " + ours);
+        } else if (server.knownCommit().isBeyond(request.lastLog().index())) {
+            refuse(request, "its log ends at " + request.lastLog() + ", and later entries are committed");
         } else {
             server.logger().info(Tag.VOTE, "votes for {} lastLog={}", candidate, request.lastLog());
             votedInTerm = server.term();
@@ -165,8 +167,8 @@ final class Voting {
     boolean handle(PreVoteRequest request) {
         long now = server.now();
         NodeId sender = request.envelope().from();
-        boolean isUpToDate =
-                request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now);
+        boolean isUpToDate = !server.knownCommit().isBeyond(request.lastLog().index())
+                && (request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now));
         boolean isFree = server.eligibility().mayVoteFor(request.envelope(), request.lastLog())
                 && server.outbox().isTermDurable()
                 && !sticksToLeader(sender, now);

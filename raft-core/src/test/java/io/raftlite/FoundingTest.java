@@ -151,6 +151,7 @@ class FoundingTest {
         follower.receive(firstEntry(B, 1, NEW_LOG, 0));
         SnapshotMeta offered = new SnapshotMeta(new EntryId(40, 2), 0, 1, founded(OLD_LOG));
 
+        follower.receive(new Message.Heartbeat(follower.from(C), 2, 40, 0));
         follower.receive(new InstallSnapshot(follower.from(C), 2, offered, 3, 0));
         follower.raft.snapshotReceived(C, 3, offered);
         follower.endIteration();

@@ -49,6 +49,7 @@ final class DrivenMember extends ScheduledLoop {
     private final String name;
     private final Callbacks callbacks;
     private final LeaderChanges leaders;
+    private final MemberRepairs repairs = new MemberRepairs(this);
     private final SerialTasks applier = serial();
     private final SerialTasks background = serial();
 
@@ -133,6 +134,7 @@ final class DrivenMember extends ScheduledLoop {
         parts.transport.follow(now);
         status = now;
         leaders.follow(now.leader());
+        repairs.follow(now);
         if (failure == null && !isStopping()) {
             parts.bootstrap.follow(now);
             parts.refusals.expire(now);
@@ -162,6 +164,10 @@ final class DrivenMember extends ScheduledLoop {
 
     LeaderChanges leaders() {
         return leaders;
+    }
+
+    MemberRepairs repairs() {
+        return repairs;
     }
 
     /** Returns what gathers the evidence for the bootstrap rule; only for the loop. */
@@ -194,6 +200,7 @@ final class DrivenMember extends ScheduledLoop {
     @Override
     protected void ended() {
         Running parts = parts();
+        repairs.fail(refusal(failure));
         parts.downloads.cancel();
         close(name, parts.transport);
         background.clear();

@@ -50,7 +50,9 @@ final class FileMonitor {
     private void logDamage() {
         Optional<String> damage = files.logDamage().or(files::snapshotDamage);
         if (damage.isPresent() && !damage.equals(loggedDamage)) {
-            String advice = files.logDamage().isPresent() ? "replace this member while it runs" : "it is written anew";
+            String advice = files.logDamage().isPresent()
+                    ? "this member would not start again, so repair it"
+                    : "it is written anew";
             logger.warn("{} [DISK] {}; {}; check the disk", name, damage.get(), advice);
         }
         loggedDamage = damage;

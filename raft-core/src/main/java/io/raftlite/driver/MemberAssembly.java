@@ -46,6 +46,7 @@ public final class MemberAssembly {
     public record Threads(ReplicaLoop loop, Executor applier, Executor completer, Clock clock) {}
 
     private final ReplicaLoop loop;
+    private final long incarnation;
     private final Replica replica;
     private final MemberBootstrap bootstrap;
     private final FileChecks files;
@@ -58,6 +59,7 @@ public final class MemberAssembly {
         MemberStorage storage = parts.storage;
         RaftConfig config = parts.settings;
         this.loop = threads.loop;
+        this.incarnation = config.incarnation();
         this.replica = new Replica(
                 config,
                 storage.recovered(),
@@ -138,6 +140,10 @@ public final class MemberAssembly {
     /** Returns {@link Replica#snapshotFailure} after the last step. */
     public Optional<String> snapshotFailure() {
         return snapshotFailure;
+    }
+
+    public long incarnation() {
+        return incarnation;
     }
 
     public FileChecks files() {

@@ -32,8 +32,7 @@ final class RefusalMonitor {
     /** Longer than a transport backs off after a refusal. */
     private static final long GRACE_NANOS = 10_000_000_000L;
 
-    private static final String REPLACE =
-            "remove it at the leader, start it with join() and an empty storage, and add it again";
+    static final String REPAIR = "call repair(…) for it at the leader";
 
     /** @param recorded the peer in the configuration at the first refusal */
     private record Seen(
@@ -178,8 +177,8 @@ final class RefusalMonitor {
             case LOG_BEFORE_RECOVERY ->
                 peer + " has the log from before the recovery of " + self
                         + "; start it with join() and an empty storage, and add it at the leader";
-            case SELF_WIPED -> peer + " knows " + self + " with another disk; " + REPLACE;
-            case PEER_WIPED -> self + " knows " + peer + " with another disk; " + REPLACE;
+            case SELF_WIPED -> peer + " knows " + self + " with another disk; " + REPAIR;
+            case PEER_WIPED -> self + " knows " + peer + " with another disk; " + REPAIR;
         };
     }
 }

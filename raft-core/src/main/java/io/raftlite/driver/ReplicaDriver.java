@@ -228,6 +228,19 @@ public final class ReplicaDriver {
         return call((replica, result) -> replica.change(change, result));
     }
 
+    /**
+     * Brings back a member that the others refuse, because its disk was wiped or is an old copy. Start it first, with its usual settings;
+     * move a damaged directory aside for that. Call this once {@link #refusals} lists it. Only the leader takes this, and only with a majority of the other voters. It refuses a
+     * member that follows it.
+     *
+     * <p>Completes when the member is admitted again. It gets its vote back once it has caught up. After any failure, repeat the call at
+     * the leader of that time. See {@link io.raftlite.RepairStep}.
+     */
+    public CompletableFuture<Applied> repair(NodeId member) {
+        Objects.requireNonNull(member, "member");
+        return call((replica, result) -> loop.repairs().begin(replica, member, result));
+    }
+
     /** Submits a typed command; {@code codecs} is any machine of this member's type. */
     public <C, R> CompletableFuture<R> submit(TypedMachine<C, R, ?> codecs, C command) {
         return submit(codecs, command, new Origin.Anonymous());
@@ -422,7 +435,7 @@ public final class ReplicaDriver {
             return this;
         }
 
-        /** Lets a new member, or the successor of a wiped one, wait until the leader adds it. Once it was added, {@code DiskStorage} remembers that. */
+        /** Lets a new member wait until the leader adds it. Once it was added, {@code DiskStorage} remembers that. */
         public Builder join() {
             joins = true;
             return this;

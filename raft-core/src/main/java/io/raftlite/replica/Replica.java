@@ -11,6 +11,7 @@ import io.raftlite.Raft;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
+import io.raftlite.RepairStep;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Stall;
 import io.raftlite.Status;
@@ -544,6 +545,11 @@ public final class Replica {
     /** Changes the members; completes with the index of the change when it is committed. */
     public void change(ConfigurationChange change, CompletableFuture<Applied> future) {
         request(future, id -> raft.change(id, change));
+    }
+
+    /** Takes a step of a repair; completes like a {@link #change}. */
+    public void repair(RepairStep step, CompletableFuture<Applied> future) {
+        request(future, id -> raft.repair(id, step));
     }
 
     /** Transfers leadership to {@code target}, or to the best voter if that is {@link NodeId#NONE}. */

@@ -10,6 +10,14 @@ interface CheckedServer {
 
     SimStorage storage();
 
+    /** Returns the incarnation of its current disk. */
+    long incarnation();
+
+    /** Returns whether an operator may have asked for its repair. */
+    default boolean mayBeBarred() {
+        return true;
+    }
+
     /** Returns whether the last step ended with a halted replica. */
     boolean isHalted();
 

@@ -37,6 +37,11 @@ final class DriverServer implements CheckedServer {
         return id;
     }
 
+    @Override
+    public long incarnation() {
+        return disk == null ? 0 : disk.incarnation();
+    }
+
     Optional<DriverProcess<?>> process() {
         return Optional.ofNullable(process);
     }

@@ -5,6 +5,8 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.RepairStep;
+import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A disk is lost or damaged only while every log has the same configuration, and it binds that disk to its server.
  * Before that, an empty disk would look like a first start. The disk of the only initial member is never lost, because
- * that server would start a new cluster. Until the server was removed and added again, no other server is removed, and
+ * that server would start a new cluster. Until the server was repaired, or removed and added again, no other server is removed, and
  * no other disk is lost or damaged.
  */
 final class MembershipFaults {
@@ -138,9 +140,11 @@ final class MembershipFaults {
                 }));
     }
 
-    /** Removes a server and adds it again at once, possibly before it learns of either. */
+    /** Removes a server and adds it again at once, possibly before it learns of either; or repairs it. */
     void removeAndAddAgain() {
-        if (!isAnyoneForeign() && configuration().members().size() > 2) {
+        if (random.happens(0.3)) {
+            repairSoundMember();
+        } else if (!isAnyoneForeign() && configuration().members().size() > 2) {
             any(configuration().members()).ifPresent(member -> removeAndAddAgain(member.id()));
         }
     }
@@ -161,7 +165,7 @@ final class MembershipFaults {
         });
     }
 
-    /** Replaces a server's disk with an empty one; the server is removed and added again after a while. */
+    /** Replaces a server's disk with an empty one; the server is brought back after a while. */
     void wipe() {
         serverToWipe().ifPresent(server -> {
             stop(server);
@@ -170,8 +174,7 @@ final class MembershipFaults {
     }
 
     /**
-     * Damages a server's disk. The server refuses to start until an operator has wiped the disk, and removed and added
-     * the server.
+     * Damages a server's disk. The server refuses to start until an operator has wiped the disk.
      */
     void flip() {
         serverToWipe().ifPresent(server -> {
@@ -186,7 +189,7 @@ final class MembershipFaults {
 
     /**
      * Starts a server on an earlier copy of its disk, as if the image of its machine was restored. If a leader finds out
-     * that entries are missing, the server is removed and added again, with or without this disk.
+     * that entries are missing, the server is brought back, with or without this disk.
      */
     void restoreImage() {
         restoreImage(fault.any(), 20);
@@ -252,7 +255,7 @@ final class MembershipFaults {
         restoreLater(server);
     }
 
-    /** After a delay, removes a server that has lost its disk from the configuration, and adds it again. */
+    /** After a delay, repairs a server that has lost its disk, or removes it and adds it again. */
     void restoreLater(SimServer server) {
         world.eventQueue().in(random.between(0, 1_000 * MILLI), () -> restore(server, 10));
     }
@@ -272,9 +275,47 @@ final class MembershipFaults {
                 .map(member -> world.server(member.id()));
     }
 
+    /** Repairs a member that has kept its disk, as an operator does whose node has reported damage. */
+    private void repairSoundMember() {
+        serverToWipe().ifPresent(server -> {
+            repair(server, 4);
+            restoreLater(server);
+        });
+    }
+
+    /** Takes the next step at any server that considers itself the leader, by what that one knows, and goes on if it succeeds. */
+    private void repair(SimServer server, int stepsLeft) {
+        SimServer leader = any(world.servers().stream()
+                        .filter(SimServer::isLeader)
+                        .toList())
+                .orElse(null);
+        if (leader == null || stepsLeft == 0) {
+            return;
+        }
+        Status status = leader.status();
+        boolean isBarred = status.configuration()
+                .member(server.id())
+                .filter(Member::isBarred)
+                .isPresent();
+        server.allowBar();
+        RepairStep.Kind kind = isBarred ? RepairStep.Kind.READMIT : RepairStep.Kind.BAR;
+        var unused = leader.repair(new RepairStep(kind, server.id(), status.configurationIndex(), /* force= */ true))
+                .thenAccept(applied -> {
+                    if (isBarred) {
+                        world.coverage().count(Situation.MEMBER_REPAIRED);
+                    } else {
+                        world.eventQueue().in(random.between(0, 200 * MILLI), () -> repair(server, stepsLeft - 1));
+                    }
+                });
+    }
+
     private void restore(SimServer server, int tries) {
         if (tries > 0 && server.hasOtherDiskThan(configuration())) {
-            removeAndAddAgain(server.id());
+            if (random.happens(0.3)) {
+                removeAndAddAgain(server.id());
+            } else {
+                repair(server, 4);
+            }
             world.eventQueue().in(random.between(100 * MILLI, 500 * MILLI), () -> restore(server, tries - 1));
         }
     }

@@ -46,6 +46,7 @@ final class SafetyChecker implements Observer {
     private final Map<NodeId, Long> served = new HashMap<>();
     private final Map<NodeId, Long> lastWriteNanos = new HashMap<>();
     private final List<Long> queryTimes = new ArrayList<>();
+    private final PromiseLedger promises;
     private boolean isRetired;
 
     SafetyChecker(
@@ -55,6 +56,7 @@ final class SafetyChecker implements Observer {
         this.clocks = clocks;
         this.servers = servers;
         this.committedLog = committedLog;
+        this.promises = new PromiseLedger(servers, committedLog);
     }
 
     /** Ends the checks, when the servers may have two logs from now on. */
@@ -122,6 +124,7 @@ final class SafetyChecker implements Observer {
         if (message instanceof Message.PreVoteRequest || message instanceof Message.PreVoteResponse) {
             return;
         }
+        promises.sent(from.id(), message);
         HardState durable = from.storage().durableState();
         require(message.term() <= durable.term(), () -> "a term was spoken of before it was durable: " + message);
         if (message instanceof Message.VoteRequest) {
@@ -177,6 +180,7 @@ final class SafetyChecker implements Observer {
             leads(server, now.term());
         }
         commits(server, before, now);
+        promises.stepped(before, now);
         // A halt drops the writes of its iteration. The server sends nothing more, and restarts from its disk.
         if (!server.isHalted()) {
             configured(server, now);
@@ -271,7 +275,7 @@ final class SafetyChecker implements Observer {
                         + " ms, and the entry before it " + before + " ms");
     }
 
-    /** Checks that a configuration marks a member as forgetful only if that member has really lost entries. */
+    /** Checks that a configuration marks a member as forgetful only if that member has really lost entries, or is repaired. */
     private void requireForgetful(Entry entry) {
         if (entry.type() != Entry.Type.CONFIGURATION) {
             return;
@@ -285,7 +289,9 @@ final class SafetyChecker implements Observer {
                             .isEmpty();
             CheckedServer server = servers.apply(member.id());
             require(
-                    !isNew || (server != null && server.hasForgotten()),
+                    !isNew
+                            || (server != null
+                                    && (server.hasForgotten() || (member.isBarred() && server.mayBeBarred()))),
                     () -> member.id() + " is refused as forgetful, but has kept everything");
         }
     }

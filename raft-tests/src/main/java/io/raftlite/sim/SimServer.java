@@ -7,6 +7,7 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
+import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -35,6 +36,7 @@ public final class SimServer {
     private SimStorage storage;
     private Optional<SimStorage> image = Optional.empty();
 
+    private boolean mayBeBarred;
     /** The last entry of a disk that was replaced by an earlier copy; {@link EntryId#ZERO} if none was. */
     private EntryId forgotten = EntryId.ZERO;
 
@@ -250,6 +252,18 @@ public final class SimServer {
         CompletableFuture<Applied> result = request();
         perform(process -> process.change(change, result), () -> id + " is asked for " + change, 12);
         return result;
+    }
+
+    /** Asks this server for a step of a repair. */
+    CompletableFuture<Applied> repair(RepairStep step) {
+        CompletableFuture<Applied> result = request();
+        perform(process -> process.repair(step, result), () -> id + " is asked for " + step, 12);
+        return result;
+    }
+
+    /** Records that an operator has asked for the repair of this server. */
+    void allowBar() {
+        mayBeBarred = true;
     }
 
     /**
@@ -537,6 +551,16 @@ public final class SimServer {
         @Override
         public SimStorage storage() {
             return SimServer.this.storage();
+        }
+
+        @Override
+        public long incarnation() {
+            return config.incarnation();
+        }
+
+        @Override
+        public boolean mayBeBarred() {
+            return mayBeBarred;
         }
 
         @Override

@@ -101,7 +101,10 @@ public enum Situation {
     STALLED_LEADER_REPLACED("a stalled leader that steps aside"),
 
     /** All members are slow, or lose their entries, for many stall timeouts. */
-    ALL_STALLED("a cluster whose members all stall");
+    ALL_STALLED("a cluster whose members all stall"),
+
+    /** A barred member is admitted again. */
+    MEMBER_REPAIRED("a member repaired");
 
     private final String description;
 

@@ -94,8 +94,8 @@ final class LogMutants {
                 simulated(
                         "a snapshot that is only offered is acknowledged",
                         "Follower.java",
-                        "snapshotResponse(offer, 0, server.snapshots()",
-                        "snapshotResponse(offer, snapshot.index(), server.snapshots()",
+                        "snapshotResponse(offer, 0, hasFailed)",
+                        "snapshotResponse(offer, snapshot.index(), hasFailed)",
                         "durable before acknowledged"),
                 simulated(
                         "a repeated command is applied again",

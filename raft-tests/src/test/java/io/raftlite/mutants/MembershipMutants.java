@@ -24,6 +24,12 @@ final class MembershipMutants {
                         "if (configurations.truncateFrom(Long.MAX_VALUE)) {",
                         "configurations follow the log"),
                 simulated(
+                        "a repair skips its first step",
+                        "MembershipChanger.java",
+                        "member.as(kind).boundTo(Member.NO_DISK)",
+                        "member.boundTo(0)",
+                        "repair"),
+                simulated(
                         "learners count as voters",
                         "Configuration.java",
                         "return idsOf(Member.Kind.VOTER);",

@@ -1,15 +1,17 @@
 package io.raftlite.sim;
 
 import io.raftlite.ConfigurationChange;
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import java.util.Optional;
 
-/** Replaces one member of a {@link DriverCluster} at a time: removes it, starts it with an empty disk, and adds it. It never waits. */
+/** Replaces one member of a {@link DriverCluster} at a time: removes it, starts it with an empty disk, and adds it; or repairs it. It never waits. */
 final class DriverOperator {
 
     private enum Phase {
         IDLE,
+        REPAIRING,
         REMOVING,
         ADDING
     }
@@ -17,6 +19,7 @@ final class DriverOperator {
     private final DriverCluster<Journal, ?> cluster;
     private Phase phase = Phase.IDLE;
     private NodeId member = NodeId.NONE;
+    private long lostIncarnation;
     private int completed;
 
     DriverOperator(DriverCluster<Journal, ?> cluster) {
@@ -46,7 +49,11 @@ final class DriverOperator {
     /** @param isDiskLost whether the successor starts at once, before the old member is removed */
     void replace(String id, boolean isDiskLost) {
         member = NodeId.of(id);
-        phase = Phase.REMOVING;
+        lostIncarnation = steadyLeader()
+                .flatMap(leader -> leader.configuration().member(member))
+                .map(Member::incarnation)
+                .orElse(Member.NO_DISK);
+        phase = isDiskLost && completed % 2 == 0 ? Phase.REPAIRING : Phase.REMOVING;
         if (isDiskLost) {
             startEmpty();
         }
@@ -66,7 +73,9 @@ final class DriverOperator {
             return;
         }
         boolean isMember = leader.configuration().contains(member);
-        if (phase == Phase.REMOVING && isMember) {
+        if (phase == Phase.REPAIRING && isMember && !admitsNewDisk(leader)) {
+            var unused = cluster.driver(leader.self().value()).repair(member);
+        } else if (phase == Phase.REMOVING && isMember) {
             request(leader, new ConfigurationChange.Remove(member));
         } else if (phase == Phase.REMOVING) {
             startEmpty();
@@ -77,6 +86,11 @@ final class DriverOperator {
             phase = Phase.IDLE;
             completed++;
         }
+    }
+
+    private boolean admitsNewDisk(Status leader) {
+        Member recorded = leader.configuration().member(member).orElseThrow();
+        return !recorded.isBarred() && recorded.incarnation() != lostIncarnation;
     }
 
     private void request(Status leader, ConfigurationChange.Step step) {

@@ -15,10 +15,12 @@ import io.raftlite.RaftConfig;
 import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.PeerRefusal.Reason;
 import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.replica.Applied;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +124,53 @@ class DriverRefusalsTest {
         cluster.run(Duration.ofSeconds(1));
 
         assertThat(cluster.driver(followers.get(1)).refusals()).isEmpty();
+    }
+
+    @Test
+    void a_wiped_member_with_its_usual_settings_votes_again_after_one_call() {
+        String wiped = leader.equals("A") ? "B" : "A";
+        cluster.wipe(wiped);
+        cluster.start(wiped);
+        cluster.run(LONG);
+        assertThat(cluster.driver(wiped).refusals().get(0).message()).contains("repair(");
+
+        cluster.await(cluster.driver(leader).repair(NodeId.of(wiped)));
+
+        assertRepaired(wiped);
+        assertThat(cluster.driver(wiped).status().configuration().voters()).hasSize(3);
+    }
+
+    @Test
+    void a_member_that_follows_is_not_repaired() {
+        NodeId sound = NodeId.of(leader.equals("A") ? "B" : "A");
+
+        CompletableFuture<Applied> repair = cluster.driver(leader).repair(sound);
+        cluster.run(LONG);
+
+        assertThat(repair).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("needs no repair");
+    }
+
+    @Test
+    void a_repair_fails_when_its_leader_stops_between_the_steps_and_can_be_repeated() {
+        String wiped = leader.equals("A") ? "B" : "A";
+        cluster.wipe(wiped);
+        cluster.start(wiped);
+        cluster.run(LONG);
+        ReplicaDriver first = cluster.driver(leader);
+        CompletableFuture<Applied> interrupted = first.repair(NodeId.of(wiped));
+        assertThat(cluster.runUntil(
+                        LONG,
+                        () -> first.status().configuration().voters().size() == 2
+                                && !first.status().configuration().isJoint()))
+                .isTrue();
+
+        cluster.await(first.stop());
+        cluster.restart(leader);
+        cluster.run(LONG);
+        cluster.await(cluster.driver(cluster.awaitLeader()).repair(NodeId.of(wiped)));
+
+        assertThat(interrupted).isCompletedExceptionally();
+        assertRepaired(wiped);
     }
 
     @Test
