@@ -15,6 +15,7 @@ import io.raftlite.client.admin.GroupsBackup;
 import io.raftlite.client.admin.GroupsRestore;
 import io.raftlite.client.admin.MemberChanges;
 import io.raftlite.client.admin.NodeRemoval;
+import io.raftlite.client.admin.NodeRepair;
 import io.raftlite.client.admin.PlacementRequests;
 import io.raftlite.client.admin.RecoveryRequests;
 import io.raftlite.client.admin.StatusCollector;
@@ -295,6 +296,32 @@ public final class ClusterAdmin {
     public Members replace(String old, String id, URI url, Duration wait, Consumer<Members> progress)
             throws InterruptedException {
         return changes.replace(old, id, url, wait, progress);
+    }
+
+    /**
+     * Returns what {@link #repair} would do, and changes nothing.
+     *
+     * @throws RaftClientException as {@code repair} does, if it can repair no group
+     */
+    public Repair planRepair(String id) throws InterruptedException {
+        return new NodeRepair(changes, id).plan();
+    }
+
+    /**
+     * Brings back a member whose disk was wiped, damaged, or replaced by an old copy, under its own id and address. It must run; if it
+     * cannot start, move its directory aside first. On nodes with groups, this repairs every group where the others refuse the member or
+     * its copy is damaged, and leaves the rest alone. The member never leaves a group, and nothing is deleted. After any failure, call
+     * this again to continue.
+     *
+     * <p>It fails with the code {@code invalid-change} if the member is sound, {@code no-quorum} if the other voters are no majority,
+     * {@code restart-needed} if the node cannot move a damaged copy aside while it runs, and {@code unsupported} if the leader runs a
+     * release before 1.5. With the second and the third, the other groups are repaired first.
+     *
+     * @param wait how long the member may take to catch up in one group
+     * @param steps gets a sentence whenever groups are done
+     */
+    public Repair repair(String id, Duration wait, Consumer<String> steps) throws InterruptedException {
+        return new NodeRepair(changes, id).execute(wait, steps);
     }
 
     /** Transfers leadership to the best suited member, and returns the new leader. */

@@ -7,6 +7,7 @@ import io.raftlite.client.doctor.StatusAggregator;
 import io.raftlite.client.doctor.StatusReport;
 import io.raftlite.client.doctor.UnreachableReason;
 import io.raftlite.client.http.HttpFailure;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -55,13 +56,17 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
     /**
      * Judges a cluster by status responses that the caller has fetched itself.
      *
-     * @param responses the responses to {@code GET /api/v1/status}, by address
+     * @param responses the responses to {@code GET /api/v1/status}, by address; also the problem documents of nodes
      * @param failures why other members have not responded
      */
     public static ClusterStatus of(Map<URI, String> responses, Map<URI, IOException> failures) {
         List<StatusReport> reports = new ArrayList<>();
-        responses.forEach((url, response) ->
-                Json.object(response).ifPresent(status -> reports.add(StatusReport.of(url, status))));
+        responses.forEach((url, response) -> Json.object(response)
+                .ifPresent(json -> reports.add(
+                        Json.has(json, "code")
+                                ? StatusReport.refused(
+                                        url, new NodeResponse(url, (int) Json.number(json, "status"), "", response))
+                                : StatusReport.of(url, json))));
         failures.forEach((url, failure) -> {
             boolean isConnected = !"Connect timed out".equals(failure.getMessage());
             reports.add(

@@ -88,10 +88,10 @@ public final class BootstrapRule {
         }
         List<NodeId> recovered = nodes(node -> node.kind() == Kind.RECOVERED_LOG && !node.isOfSameCluster());
         if (!recovered.isEmpty()) {
-            return new Decision(Reason.RECOVERED_CLUSTER, recovered, true);
+            return Decision.of(Reason.RECOVERED_CLUSTER, recovered);
         }
         if (!witnesses.isEmpty() || self.isWiped()) {
-            return new Decision(Reason.WIPED, witnesses, true);
+            return Decision.of(Reason.WIPED, witnesses);
         }
         List<NodeId> missing = awaited(Evidence::isUnknown);
         if (self.policy() == Bootstrap.ALL && !missing.isEmpty()) {

@@ -7,24 +7,28 @@ import java.util.List;
  * The result of the {@link BootstrapRule}.
  *
  * @param nodes the nodes whose evidence has led to it, sorted by id
- * @param marksWiped whether the cluster had a log before this disk was created. The node must remember that, also after a restart
  */
-public record Decision(Reason reason, List<NodeId> nodes, boolean marksWiped) {
+public record Decision(Reason reason, List<NodeId> nodes) {
 
     public Decision {
         nodes = List.copyOf(nodes);
     }
 
     static Decision of(Reason reason) {
-        return new Decision(reason, List.of(), false);
+        return new Decision(reason, List.of());
     }
 
     static Decision of(Reason reason, List<NodeId> nodes) {
-        return new Decision(reason, nodes, false);
+        return new Decision(reason, nodes);
     }
 
     public Reason.Action action() {
         return reason.action();
+    }
+
+    /** Returns whether the cluster had a log before this disk was created. The node must remember that, also after a restart. */
+    public boolean marksWiped() {
+        return reason == Reason.RECOVERED_CLUSTER || reason == Reason.WIPED;
     }
 
     /**

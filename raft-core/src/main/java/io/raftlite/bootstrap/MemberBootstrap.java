@@ -76,6 +76,9 @@ public final class MemberBootstrap {
     private Stage stage = Stage.EMPTY;
     private boolean isWiped;
     private boolean isPermitted;
+    /** Whether a member has called that knows another disk of this one, and no leader has been heard since. */
+    private boolean isCalledWiped;
+
     private long nextAskNanos;
 
     private Decision decision = Decision.of(Reason.MEMBER);
@@ -106,6 +109,9 @@ public final class MemberBootstrap {
 
     /** Takes the status after a step. Cheap once there is a log. */
     public void follow(Status status) {
+        if (isCalledWiped && !status.leader().isNone()) {
+            isCalledWiped = false;
+        }
         if (stage != Stage.EMPTY && !Stage.isUnfounded(status)) {
             return;
         }
@@ -137,6 +143,7 @@ public final class MemberBootstrap {
     public void onCall(NodeId caller, Evidence evidence) {
         decide(replica.status());
         guard.onCall(caller, evidence);
+        isCalledWiped |= evidence.knowsOtherDisk() && evidence.isOfSameCluster();
         execute();
     }
 
@@ -148,6 +155,11 @@ public final class MemberBootstrap {
 
     public Decision decision() {
         return decision;
+    }
+
+    /** Returns whether the other members refuse this one, because its disk was wiped or is an old copy. */
+    public boolean isRefused(Status status) {
+        return status.leader().isNone() && (isCalledWiped || decision.reason() == Reason.WIPED);
     }
 
     private void execute() {

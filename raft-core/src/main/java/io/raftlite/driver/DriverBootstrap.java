@@ -140,9 +140,8 @@ final class DriverBootstrap implements MemberBootstrap.Host {
     }
 
     private void onLog(NodeId peer, Handshake sender, boolean isOfLeader) {
-        boolean knowsOtherDisk = sender.peerIncarnation() != 0 && sender.peerIncarnation() != config.incarnation();
-        if (knowsOtherDisk || isEmptyFounder()) {
-            Handshake own = Handshake.of(status(), config.incarnation(), peer);
+        Handshake own = Handshake.of(status(), config.incarnation(), peer);
+        if (own.isCalledWipedBy(sender) || isEmptyFounder()) {
             bootstrap().onCall(peer, Evidence.ofCaller(own, sender, true, isOfLeader));
         }
     }
@@ -213,15 +212,16 @@ final class DriverBootstrap implements MemberBootstrap.Host {
 
     @Override
     public RuntimeException cause(Decision decision, Evidence witness) {
-        return new IllegalStateException(
-                decision.describe() + ", so it has bootstrapped a second cluster; " + advice(Reason.WIPED));
+        return new IllegalStateException(decision.describe()
+                + ", so it has bootstrapped a second cluster; start it with join() and an empty storage, and "
+                + RefusalMonitor.REPAIR);
     }
 
     @Override
     public String advice(Reason reason) {
         return switch (reason) {
             case FOUNDER_MISSING -> "start all founders";
-            case WIPED -> "remove it at the leader, start it with join() and an empty storage, and add it again";
+            case WIPED -> RefusalMonitor.REPAIR;
             default ->
                 "if that cluster has continued without this member, start it with join() and an empty storage, and"
                         + " add it at the leader";

@@ -39,8 +39,7 @@ public final class DurableState implements StateMachine {
 
     private static final String REBUILD = "move that directory away, and start again. If the node cannot rebuild the"
             + " database from its log, it says so";
-    private static final String REPLACE = "put this member's own data back, or replace the member: start it with an"
-            + " empty data directory, a new id and join, and remove the old id";
+    private static final String REPAIR = "put this member's own data back, or repair the member";
 
     private interface Task<T> {
         T call() throws Exception;
@@ -96,7 +95,7 @@ public final class DurableState implements StateMachine {
             if (stored.index() > lastIndex && !stored.isAheadOfLog()) {
                 throw mismatch(
                         "is at index " + stored.index() + ", ahead of the log, which ends at " + lastIndex,
-                        "the log is an old copy, so this member may have forgotten votes and entries; " + REPLACE);
+                        "the log is an old copy, so this member may have forgotten votes and entries; " + REPAIR);
             }
             if (baseIndex == 0 && stored.resultsAfter() > 0) {
                 throw mismatch("lacks the records up to index " + stored.resultsAfter(), REBUILD);
@@ -142,7 +141,7 @@ public final class DurableState implements StateMachine {
                         ? "is at index " + database.index() + ", behind the start of the log at " + snapshot
                                 + ": it is an old copy, was deleted, or has lost what it had synced"
                         : "lacks the records from index " + (snapshot + 1) + " to " + database.resultsAfter(),
-                REPLACE);
+                REPAIR);
     }
 
     private void startAt(long snapshot) {
@@ -255,7 +254,7 @@ public final class DurableState implements StateMachine {
         if (at <= database.index()) {
             Result stored = replay.poll();
             if (stored == null || stored.index() != at || stored.checksum() != sum) {
-                throw fail(mismatch("has another command at index " + at + " than the log", REPLACE));
+                throw fail(mismatch("has another command at index " + at + " than the log", REPAIR));
             }
             return ByteBuffer.wrap(stored.bytes());
         }
@@ -281,7 +280,7 @@ public final class DurableState implements StateMachine {
 
     private void requireReplayed() {
         if (!replay.isEmpty()) {
-            throw fail(mismatch("has a command at index " + replay.element().index() + " that the log lacks", REPLACE));
+            throw fail(mismatch("has a command at index " + replay.element().index() + " that the log lacks", REPAIR));
         }
     }
 

@@ -175,6 +175,6 @@ class BootstrapRuleTest {
 
         Decision decision = BootstrapRule.decide(restoring, Map.of(B, Evidence.ofLog(false, true, true)));
 
-        assertThat(decision).isEqualTo(new Decision(Reason.LOG_ELSEWHERE, List.of(B), false));
+        assertThat(decision).isEqualTo(new Decision(Reason.LOG_ELSEWHERE, List.of(B)));
     }
 }

@@ -8,6 +8,7 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.node.catalog.GroupAdmin;
 import io.raftlite.node.cluster.ClusterSurvey;
+import io.raftlite.node.cluster.DamagedCopies;
 import io.raftlite.node.cluster.GroupLocator;
 import io.raftlite.node.cluster.GroupReadiness;
 import io.raftlite.node.cluster.GroupRestorer;
@@ -180,11 +181,12 @@ public final class RaftGroups implements AutoCloseable {
         this.restorer = managed.map(
                 own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
-        this.locator = new GroupLocator(host, groups, managed, inventory);
+        DamagedCopies copies = new DamagedCopies(host, groups, managed);
+        this.locator = new GroupLocator(host, groups, managed, inventory, copies);
         this.routed = new RoutedGroups(host, groups, managed, locator);
         this.survey = new ClusterSurvey(host, locator, admin);
         locator.opening();
-        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, survey, inventory)
+        HttpHandler pages = new MultiGroupRoutes(host, groups::all, admin, restorer, locator, survey, inventory, copies)
                 .handler(
                         host.security(),
                         host.links(),
@@ -295,6 +297,9 @@ public final class RaftGroups implements AutoCloseable {
                         return start.with(GroupConfigs.fixed(config, name, isMember));
                     })
                     .node();
+        } catch (NodeException failure) {
+            groups.failed(name, failure);
+            throw failure;
         } finally {
             locator.opened();
             managed.ifPresent(ManagedGroups::wake);

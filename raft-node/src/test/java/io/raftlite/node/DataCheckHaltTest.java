@@ -58,7 +58,7 @@ class DataCheckHaltTest {
 
         assertThatThrownBy(() -> RaftNode.start(watched, new Right()))
                 .isInstanceOf(NodeException.class)
-                .hasMessageContaining("raft-client members replace C");
+                .hasMessageContaining("raft-client members repair C");
     }
 
     /** Its data is right until its node leads. */

@@ -354,7 +354,7 @@ class DurableMachineTest {
 
         assertThatThrownBy(() -> start(sum))
                 .isInstanceOf(NodeException.class)
-                .hasMessageContainingAll("behind the start of the log", "replace the member");
+                .hasMessageContainingAll("behind the start of the log", "raft-client members repair A");
         assertThat(sum.open).hasValue(0);
     }
 

@@ -89,7 +89,7 @@ class RolesTest {
               GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery
               PUT /api/v1/groups/{group} /api/v1/drain
               POST G/api/v1/log /api/v1/groups/{group} /api/v1/restore/{group} /api/v1/recover /api/v1/recovery
-              DELETE /api/v1/groups/{group} /api/v1/leftovers/{group} /api/v1/trash/{group} /api/v1/drain
+              DELETE /api/v1/groups/{group} /api/v1/leftovers/{group} /api/v1/damaged/{group} /api/v1/trash/{group} /api/v1/drain
             """;
 
     private static final Set<String> TAKE_BATCHES = Set.of(

@@ -123,11 +123,16 @@ class PublicApiTest {
 
     /**
      * Returns whether a record only has more components at its end: its earlier constructor has a line of its own, and
-     * must stay. The enum Situation may grow too, because programs only count its constants.
+     * must stay. The enum Situation may grow too, because programs only count its constants. So may the subclasses
+     * of a sealed class that is not abstract: a switch over it has a case for the class itself.
      */
     private static boolean isLonger(String line, Set<String> today) {
         boolean mayGrow =
                 line.contains(" extends java.lang.Record with ") || type(line).equals(SITUATION);
+        if (line.contains(": public class ") && line.contains(" permits ")) {
+            String[] parts = line.split(" permits ", 2);
+            return today.stream().anyMatch(now -> now.startsWith(parts[0] + " permits ") && now.contains(parts[1]));
+        }
         return mayGrow && today.stream().anyMatch(now -> now.startsWith(line + ", "));
     }
 

@@ -198,6 +198,22 @@ final class LifecycleMutants {
                         "if (false) {",
                         "a damaged node loses nothing, or does not vote"),
                 of(
+                        "a repair keeps what the leader knew of the old disk",
+                        "Replication.java",
+                        " || isReadmitted(peer.id(), latest)",
+                        "",
+                        "repair"),
+                of(
+                                "a node moves its copy aside without a bar",
+                                "node/cluster/DamagedCopies.java",
+                                "requireBarred(group, self);",
+                                "",
+                                "repair")
+                        .and(
+                                "client/doctor/RepairState.java",
+                                "!isBarred ? Next.BAR : isDamaged()",
+                                "!isBarred && !isDamaged() ? Next.BAR : isDamaged()"),
+                of(
                         "a log from a backup forgets its keys",
                         "replica/Applier.java",
                         "inherited.addAll(keyHashes.duplicate(), startMillis);",

@@ -36,7 +36,7 @@ final class MutantCompiler {
             .collect(Collectors.joining(File.pathSeparator));
 
     private static Path source(String file) {
-        return Stream.of("raft-core", "raft-transport-http", "raft-node/storage", "raft-node")
+        return Stream.of("raft-core", "raft-transport-http", "raft-node/storage", "raft-node", "raft-client")
                 .map(module -> Path.of("..", module, "src", "main", "java").resolve(PACKAGE + file))
                 .filter(Files::exists)
                 .findFirst()

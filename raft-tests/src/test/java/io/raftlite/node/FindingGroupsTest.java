@@ -101,6 +101,7 @@ class FindingGroupsTest {
                             "/api/v1/groups",
                             "/api/v1/groups/{group}",
                             "/api/v1/leftovers/{group}",
+                            "/api/v1/damaged/{group}",
                             "/api/v1/restore/{group}",
                             "/api/v1/trash/{group}");
             RaftClient orders = client.group("orders");

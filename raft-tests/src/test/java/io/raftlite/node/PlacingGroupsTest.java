@@ -158,7 +158,7 @@ class PlacingGroupsTest {
         assertThatThrownBy(() -> admin.onlyAt(1).removeNode("B", WAIT, step -> {}))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> admin.replaceNode("B", "D", URI.create(members.get("B") + "/"), WAIT, step -> {}))
-                .hasMessageContaining("B has the address");
+                .hasMessageContaining("B cannot replace itself");
         assertThat(nodesOf("single")).containsExactly("B");
         assertThat(admin.removeNode("B", WAIT, step -> {})).containsExactly(Groups.CATALOG, "single");
         assertThatThrownBy(() -> admin.removeNode("X", WAIT, step -> {}))

@@ -59,6 +59,17 @@ final class GroupCopy {
     /** Whether a file of its node was damaged since it last ran. */
     boolean isDamaged;
 
+    /** Whether its disk may have lost its last writes since it last started. */
+    boolean mayHaveForgotten;
+
+    long harmedNanos;
+
+    /** The index that it had made durable before it started without it; 0 once it has that index again, or is refused. */
+    long forgottenIndex;
+
+    /** Whether the others have committed the first step of its repair, and it has had no vote since. */
+    boolean isBarred;
+
     /** When it has last started. */
     long runsSinceNanos;
 
@@ -84,6 +95,11 @@ final class GroupCopy {
 
     NodeId id() {
         return host.id();
+    }
+
+    void mayForget(long nowNanos) {
+        mayHaveForgotten = true;
+        harmedNanos = nowNanos;
     }
 
     boolean isKept() {

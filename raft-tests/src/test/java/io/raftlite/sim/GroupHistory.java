@@ -90,6 +90,9 @@ final class GroupHistory {
     /** Whether a founder has lost its disk before enough others had recorded its incarnation; it may then vote twice. */
     boolean hasUnrecordedLoss;
 
+    /** Whether a leader was elected while a voter lacked entries that it had stored, and no leader had noticed that. */
+    boolean hasUnnoticedOldCopy;
+
     /** Whether that loss has broken a guarantee. The members then differ for good, also if a second log is founded later. */
     boolean hasUsedExcuse;
 

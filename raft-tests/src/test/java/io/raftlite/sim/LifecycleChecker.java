@@ -125,6 +125,10 @@ final class LifecycleChecker {
         if (holds) {
             return;
         }
+        if (run.excuse(LifecycleExcuse.OLD_COPY_UNNOTICED, group.hasUnnoticedOldCopy)) {
+            run.note(() -> "excused: " + guarantee + ": " + facts);
+            return;
+        }
         if (!group.isExcused() && !(group.isRunTime && root.isExcused())) {
             throw new SimulationException(guarantee + ": " + facts);
         }
@@ -198,6 +202,7 @@ final class LifecycleChecker {
         Status before = copy.status;
         GroupHistory group = copy.group;
         Configuration configuration = status.configuration();
+        followOldCopy(copy, status);
         if (copy.isDamaged) {
             require(
                     status.lastIndex() >= copy.committedIndex,
@@ -245,8 +250,25 @@ final class LifecycleChecker {
         if (status.isLeader() && !(before.isLeader() && before.term() == status.term())) {
             run.note(() -> copy + " leads in term " + status.term() + " with " + status.lastIndex() + " entries");
             run.count(LifecycleSituation.ELECTION, true);
+            group.hasUnnoticedOldCopy |=
+                    group.copies.stream().anyMatch(other -> other.isKept() && other.forgottenIndex > 0);
             founders.elected(copy, before);
             run.elected(copy);
+        }
+    }
+
+    /** Notes when a copy starts without entries that it has had, and when it has them again. */
+    private void followOldCopy(GroupCopy copy, Status status) {
+        if (copy.mayHaveForgotten && copy.runsSinceNanos > copy.harmedNanos) {
+            copy.mayHaveForgotten = false;
+            boolean hasForgotten =
+                    status.lastIndex() < copy.status.durableIndex() || status.term() < copy.status.term();
+            copy.forgottenIndex =
+                    hasForgotten ? Math.max(copy.forgottenIndex, copy.status.durableIndex()) : copy.forgottenIndex;
+            copy.committedIndex = Math.min(copy.committedIndex, status.lastIndex());
+        } else if (copy.forgottenIndex > 0 && status.durableIndex() >= copy.forgottenIndex) {
+            copy.forgottenIndex = 0;
+            run.count(LifecycleSituation.OLD_COPY_CAUGHT_UP_BY_ITSELF, true);
         }
     }
 
@@ -274,7 +296,15 @@ final class LifecycleChecker {
             boolean waits = next.member(member.id())
                     .filter(now -> now.kind() == Member.Kind.JOINING)
                     .isPresent();
-            run.count(LifecycleSituation.VOTE_OF_DEAD_VOTER_GIVEN_AWAY, member.kind() == Member.Kind.VOTER && waits);
+            Optional<Member> refused = next.member(member.id()).filter(Member::isForgetful);
+            run.count(
+                    LifecycleSituation.VOTE_OF_DEAD_VOTER_GIVEN_AWAY,
+                    member.kind() == Member.Kind.VOTER && waits && refused.isEmpty());
+            group.copyAt(member.id()).ifPresent(copy -> {
+                run.count(LifecycleSituation.OLD_COPY_REFUSED, refused.isPresent() && copy.forgottenIndex > 0);
+                copy.forgottenIndex = refused.isPresent() ? 0 : copy.forgottenIndex;
+                copy.isBarred = !next.isVoter(member.id()) && (copy.isBarred || refused.isPresent());
+            });
             if (group == root && !next.contains(member.id())) {
                 everRemoved.add(member.id());
             }
@@ -310,10 +340,25 @@ final class LifecycleChecker {
         copy.ranUntil(run.eventQueue().now());
         copy.node = null;
         copy.host.remove(copy);
+        if (copy.isBarred) {
+            // Its identity may be the damaged file, so the trash cannot be searched for it.
+            run.count(LifecycleSituation.COPY_MOVED_ASIDE, true);
+            copy.state = GroupCopy.State.GIVEN_UP;
+            return;
+        }
         if (copy.host.isDamaged() && !isOnDisk(copy)) {
             wiped(copy);
             return;
         }
+        require(
+                !copy.host.isDamaged()
+                        || group.isDeleted
+                        || !group.committed.isVoter(copy.id())
+                        || !group.isOfFirstLog(copy)
+                        || run.hasFaults(),
+                group,
+                "a voter moves its copy aside before the others have barred it",
+                copy);
         copy.state = GroupCopy.State.GIVEN_UP;
         recoveries.givenUp(copy);
         copy.host.trash().add(copy);

@@ -45,6 +45,9 @@ final class LifecycleDoctor {
     private final LifecycleOperator operator;
     private final Set<NodeId> replaced = new HashSet<>();
 
+    /** The nodes whose interrupted repair was repeated. */
+    private final Set<NodeId> resumed = new HashSet<>();
+
     LifecycleDoctor(LifecycleRun run) {
         this.run = run;
         this.checker = run.checker();
@@ -70,9 +73,9 @@ final class LifecycleDoctor {
                 return false;
             }
             if (!difference.isEmpty() && checker.root() != null) {
-                int givenUp = replaced.size();
+                int givenUp = replaced.size() + resumed.size();
                 repair();
-                if (replaced.size() > givenUp) {
+                if (replaced.size() + resumed.size() > givenUp) {
                     // Each node is given up once, and ClusterAdmin may wait a minute for it. The cluster's time begins
                     // then.
                     deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
@@ -123,6 +126,17 @@ final class LifecycleDoctor {
 
     private void repair() {
         GroupHistory root = checker.root();
+        for (NodeId node : checker.nodes()) {
+            boolean isBarred = operator.liveGroups().stream().anyMatch(group -> group.committed
+                    .member(node)
+                    .filter(Member::isBarred)
+                    .isPresent());
+            if (isBarred && resumed.add(node)) {
+                advise("repair " + node);
+                var unused = run.repairs().repair(node, () -> false);
+                return;
+            }
+        }
         for (LifecycleHost host : run.hosts()) {
             boolean isRefused = deadMembers(root).contains(host.id())
                     || root.copyAt(host.id())
@@ -340,7 +354,7 @@ final class LifecycleDoctor {
                 .orElse("");
     }
 
-    private String difference(GroupHistory group) {
+    String difference(GroupHistory group) {
         if (group.logs.isEmpty()) {
             return "a group is not founded: " + group;
         }

@@ -89,6 +89,10 @@ class LifecycleFaultsTest {
                     .containsAll(names("operation ", LifecycleBackups.Operation.values()))
                     .containsAll(names("operation ", LifecycleRecovery.Operation.values()))
                     .containsAll(names("operation ", LifecyclePlacement.Operation.values()))
+                    .containsAll(names("harm ", LifecycleRepairs.Harm.values()))
+                    .containsAll(names(
+                            "flip in ",
+                            List.of("identity", "group", "wal", "snapshot").toArray()))
                     .containsAll(names("plan ", OUTCOMES.toArray()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()));

@@ -7,8 +7,12 @@ import io.raftlite.RaftException;
 import io.raftlite.http.Links;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.MemoryVolume;
 import io.undertow.server.HttpHandler;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +31,9 @@ final class LifecycleHost implements SimMachine {
     private static final long MICRO = 1_000;
     private static final Pattern CHECKED_FILES = Pattern.compile(
             "/data(/shared-log|/groups/\\w+)?/(identity|group|needs-shared-log-.*|wal-.*\\.log|snapshot-.*\\.snap)");
+
+    /** Databases, the trash, and files that a start deletes or overwrites. */
+    private static final Pattern UNCHECKED_FILES = Pattern.compile("/state|/\\.|\\.tmp$|/lock$");
 
     private final NodeId id;
     private final LifecycleRun run;
@@ -61,6 +68,7 @@ final class LifecycleHost implements SimMachine {
     private boolean mayReturn = true;
     private boolean isOff;
     private boolean isDamaged;
+    private String damageThatRefusesStart = "";
     private long startedNanos;
     private long listeningSinceNanos;
     private long downUntilNanos;
@@ -144,6 +152,7 @@ final class LifecycleHost implements SimMachine {
         note(() -> "cannot start: " + failure.getMessage());
         run.count(LifecycleSituation.START_REFUSED, true);
         refusal = failure.withFlags();
+        damageThatRefusesStart = DamagedDataException.in(failure).isPresent() ? refusal : "";
         if (refusal.contains("has only the state with which the old one began") && hasOnlyInitialBackup()) {
             // The operator does what the refusal says.
             wipe(random.between(SECOND / 2, 3 * SECOND));
@@ -151,7 +160,8 @@ final class LifecycleHost implements SimMachine {
         }
         boolean isOfContact = contact != null && refusal.startsWith("--join");
         SafetyChecker.require(
-                isOfContact || mayRefuse(), "a node refuses to start on its intact disk: " + id + ": " + refusal);
+                isOfContact || volume.wasShort() || mayHalt(failure),
+                "a node refuses to start on its intact disk: " + id + ": " + refusal);
         if (isOfContact) {
             contact = run.operator().anyNodeBut(id);
         }
@@ -184,21 +194,26 @@ final class LifecycleHost implements SimMachine {
     }
 
     /** Returns whether a running group may halt. A log waits for space, and neither a database nor a restore can. */
-    boolean mayHalt() {
+    boolean mayHalt(Throwable cause) {
         return run.excuse(LifecycleExcuse.HALT_ON_FAILED_DISK, volume.hasFailed())
                 || run.excuse(
                         LifecycleExcuse.HALT_ON_SHORT_DISK,
                         volume.wasShort()
                                 && (run.settings().hasDatabases()
                                         || copies.values().stream().anyMatch(copy -> copy.group.gotBackup)))
-                || run.excuse(LifecycleExcuse.HALT_ON_DAMAGED_DISK, isDamaged)
+                || run.excuse(
+                        LifecycleExcuse.HALT_ON_DAMAGED_DISK,
+                        isDamaged && DamagedDataException.in(cause).isPresent())
                 || run.excuse(
                         LifecycleExcuse.HALT_OF_LOST_NODE,
                         isLost || copies.values().stream().anyMatch(GroupCopy::isLost))
                 || run.excuse(LifecycleExcuse.HALT_ON_REPLACED_DISK, mayHaveSecondLog())
                 || run.excuse(
                         LifecycleExcuse.UNRECORDED_FOUNDER,
-                        copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog()));
+                        copies.values().stream().anyMatch(copy -> copy.group.isExcused() || copy.isOfExcusedLog()))
+                || run.excuse(
+                        LifecycleExcuse.OLD_COPY_UNNOTICED,
+                        copies.values().stream().anyMatch(copy -> copy.group.hasUnnoticedOldCopy));
     }
 
     /**
@@ -214,15 +229,14 @@ final class LifecycleHost implements SimMachine {
                         && copies.values().stream().anyMatch(copy -> copy.group.logs.size() > 1));
     }
 
-    /** Returns whether a start, or work beside the log, may fail. */
-    private boolean mayRefuse() {
-        return volume.wasShort() || mayHalt();
-    }
-
     @Override
     public boolean explains(String line, Throwable cause) {
         // A backup fails if its leader is lost.
-        return (cause instanceof RaftException && line.startsWith("cannot send a response")) || mayRefuse();
+        return (cause instanceof RaftException && line.startsWith("cannot send a response"))
+                // Work beside the log may fail, such as reading a snapshot for a peer.
+                || volume.wasShort()
+                || isDamaged
+                || mayHalt(cause);
     }
 
     /** Restarts the process a while after one of its groups has halted. */
@@ -299,6 +313,7 @@ final class LifecycleHost implements SimMachine {
         copies.clear();
         trash.clear();
         isDamaged = false;
+        damageThatRefusesStart = "";
         isLost = false;
         hasReturned = false;
         mayReturn = true;
@@ -337,6 +352,86 @@ final class LifecycleHost implements SimMachine {
         }
         startIn(random.between(0, SECOND));
         return !files.isEmpty();
+    }
+
+    /** Flips a bit in any file of the node. A database is left alone, because its checksums are the application's. */
+    void flipBit(boolean isStopped) {
+        if (isStopped) {
+            end(random.happens(0.5));
+            startIn(random.between(0, SECOND));
+        }
+        Map<String, List<Path>> kinds = new TreeMap<>();
+        for (Path file : volume.tree(MemoryVolume.DATA)) {
+            if (!volume.isDirectory(file)
+                    && usedBytes(file) > 0
+                    && !UNCHECKED_FILES.matcher(file.toString()).find()) {
+                kinds.computeIfAbsent(
+                                file.getFileName().toString().replaceAll("[-.].*", ""), first -> new ArrayList<>())
+                        .add(file);
+            }
+        }
+        if (kinds.isEmpty()) {
+            return;
+        }
+        String kind = random.oneOf(List.copyOf(kinds.keySet()));
+        Path file = random.oneOf(kinds.get(kind));
+        // The headers are small, and have most of the fields.
+        int offset =
+                (int) random.between(0, Math.min(usedBytes(file), random.happens(0.3) ? 64 : Integer.MAX_VALUE) - 1L);
+        int bit = (int) random.between(0, 7);
+        note(() -> "gets bit " + bit + " of byte " + offset + " of " + file + " flipped");
+        run.count("flip in " + kind);
+        volume.flip(file, offset, bit);
+        isDamaged = true;
+        // A damaged last record looks like a write that a power loss has torn.
+        copies.values().forEach(copy -> copy.mayForget(now()));
+    }
+
+    /** Returns the size of a file without the zeros at its end. */
+    private int usedBytes(Path file) {
+        try {
+            byte[] bytes = volume.bytes(file);
+            int used = bytes.length;
+            while (used > 0 && bytes[used - 1] == 0) {
+                used--;
+            }
+            return used;
+        } catch (NoSuchFileException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /** Ends the process, and starts it on an earlier image of its disk. */
+    void rollBack(MemoryVolume image) {
+        end(true);
+        note(() -> "gets an old copy of its disk");
+        volume = image.copy(random.next(), this::syncing);
+        copies.values().forEach(copy -> copy.mayForget(now()));
+        startIn(random.between(0, 2 * SECOND));
+    }
+
+    /** Ends the process, moves a directory out of its reach, and starts it again. */
+    void moveAside(Path directory) {
+        if (directory.equals(MemoryVolume.DATA)) {
+            wipe(0);
+            return;
+        }
+        end(false);
+        note(() -> "has " + directory + " moved aside");
+        try {
+            volume.move(directory, MemoryVolume.DATA.resolveSibling("aside-" + now()));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        Optional.ofNullable(copies.remove(directory.getFileName().toString())).ifPresent(run.checker()::wiped);
+        refusal = "";
+        damageThatRefusesStart = "";
+        startIn(0);
+    }
+
+    /** Returns the message with which the node has last refused to start because of damage; else nothing. */
+    String damageThatRefusesStart() {
+        return damageThatRefusesStart;
     }
 
     boolean isDamaged() {

@@ -240,7 +240,7 @@ final class LifecycleProgram {
     private void observeHalt(RaftNode node) {
         NodeInternals.haltCause(node).filter(cause -> halted.add(node)).ifPresent(cause -> {
             run.count(LifecycleSituation.HALT, true);
-            if (!host.mayHalt()) {
+            if (!host.mayHalt(cause)) {
                 throw new SimulationException("a group halts without a fault: " + host.id() + ": " + cause, cause);
             }
             host.halted();

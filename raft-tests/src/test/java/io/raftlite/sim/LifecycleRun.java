@@ -52,6 +52,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleRecovery recovery;
     private final LifecycleFounders founders;
     private final LifecyclePlacement placement;
+    private final LifecycleRepairs repairs;
     private final OperatorMachine operatorMachine;
     private final Lots random;
     private final Lots stalls;
@@ -73,6 +74,7 @@ final class LifecycleRun implements SimWorld {
         this.founders = new LifecycleFounders(this, new Lots(seed, "founders"));
         this.operatorMachine = new OperatorMachine(this, new Lots(seed, "admin"));
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
+        this.repairs = new LifecycleRepairs(this, workload, new Lots(seed, "repairs"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
@@ -118,6 +120,7 @@ final class LifecycleRun implements SimWorld {
         workload.start();
         backups.start();
         placement.start();
+        repairs.start();
     }
 
     /** @param lateNanos the longest delay of a late node */
@@ -221,6 +224,7 @@ final class LifecycleRun implements SimWorld {
             if (settings.placement().isUsed()) {
                 doctor.balance();
             }
+            repairs.execute(doctor);
         }
         // Copies outside of the cluster must have stopped by now.
         if (workload.runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
@@ -362,6 +366,10 @@ final class LifecycleRun implements SimWorld {
 
     LifecyclePlacement placement() {
         return placement;
+    }
+
+    LifecycleRepairs repairs() {
+        return repairs;
     }
 
     LifecycleNemesis nemesis() {

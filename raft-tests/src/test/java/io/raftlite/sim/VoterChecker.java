@@ -21,6 +21,8 @@ final class VoterChecker {
     /** The nodes that a recovery was told to give up. The groups that keep their quorum remove them afterwards. */
     private final Set<NodeId> lost = new HashSet<>();
 
+    private final Set<NodeId> repaired = new HashSet<>();
+
     VoterChecker(LifecycleChecker checker) {
         this.checker = checker;
     }
@@ -38,6 +40,11 @@ final class VoterChecker {
         }
     }
 
+    /** Records that an operator has asked for the repair of a node, which takes its vote for a while. */
+    void repairs(NodeId node) {
+        repaired.add(node);
+    }
+
     void calledLost(NodeId node) {
         lost.add(node);
     }
@@ -53,7 +60,9 @@ final class VoterChecker {
         boolean isRequested = before.voters().stream()
                 .anyMatch(voter -> next.voters().contains(voter)
                         ? appointed.contains(new Named(group.name, voter))
-                        : dismissed.contains(new Named(group.name, voter)) || lost.contains(voter));
+                        : dismissed.contains(new Named(group.name, voter))
+                                || lost.contains(voter)
+                                || (repaired.contains(voter) && next.contains(voter)));
         checker.require(
                 isRequested,
                 group,

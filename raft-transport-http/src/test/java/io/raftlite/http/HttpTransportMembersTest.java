@@ -256,8 +256,8 @@ class HttpTransportMembersTest {
 
         assertThat(b.peer().lastRefusal())
                 .isEqualTo("member \"" + b.id() + "\" forgot entries that it had confirmed: it was started on an old"
-                        + " copy of its data, or its disk lost writes: remove the member and add it again, or replace"
-                        + " it");
+                        + " copy of its data, its disk lost writes, or its repair has not ended: "
+                        + repair(b));
         assertThat(b.peer().refusalCode()).isEqualTo("wiped");
         assertThat(a.received).isEmpty();
     }
@@ -294,7 +294,12 @@ class HttpTransportMembersTest {
     private static String wiped(TestNode node, long bound, long other) {
         return "member \"" + node.id() + "\" has incarnation " + bound + ", but the node there now has " + other
                 + ": its data directory was wiped or replaced, so its votes and its log are lost:"
-                + " start it with its old data, or remove the member and add it again";
+                + " start it with its old data, or " + repair(node);
+    }
+
+    private static String repair(TestNode node) {
+        return "run: raft-client members repair " + node.id()
+                + " (before release 1.5: remove the member and add it again)";
     }
 
     private static void members(TestNode node, TestNode... peers) {

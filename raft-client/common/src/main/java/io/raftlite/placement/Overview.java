@@ -1,6 +1,7 @@
 package io.raftlite.placement;
 
 import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.GroupsResponse;
@@ -10,6 +11,7 @@ import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.OverviewResponse.Group;
 import io.raftlite.protocol.OverviewResponse.Node;
 import io.raftlite.protocol.OverviewResponse.Replica;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,9 +46,16 @@ public final class Overview {
 
     private final Map<String, Node> nodes = new TreeMap<>();
 
-    private Overview(Collection<GroupsResponse> responses) {
+    /** The states of the copies that have a fault, by the id of their node and the name of their group. */
+    private final Map<List<String>, String> faults = new HashMap<>();
+
+    private Overview(Collection<GroupsResponse> responses, List<GroupNode> known) {
         for (GroupsResponse list : responses) {
             String id = idOf(list);
+            list.faults().forEach(fault -> faults.put(List.of(id, fault.group()), state(fault)));
+            if (hasLostData(list, known)) {
+                continue;
+            }
             lists.put(id, list);
             for (GroupsResponse.Group copy : list.groups()) {
                 if (!copy.orphan()) {
@@ -73,9 +82,7 @@ public final class Overview {
     /** Returns the nodes by id, and the groups by name; a cluster with only fixed groups has no catalog. */
     public static OverviewResponse of(Optional<CatalogResponse> catalog, Collection<GroupsResponse> lists) {
         List<GroupNode> known = catalog.map(CatalogResponse::nodes).orElse(List.of());
-        return new Overview(
-                        lists.stream().filter(list -> !hasLostData(list, known)).toList())
-                .combine(catalog);
+        return new Overview(lists, known).combine(catalog);
     }
 
     /**
@@ -203,6 +210,10 @@ public final class Overview {
     private String state(String group, GroupNode member, boolean isVoter, Optional<GroupsResponse.Group> leader) {
         String node = nodeOf(member);
         Optional<GroupsResponse.Group> copy = copy(group, node);
+        String fault = faults.get(List.of(node, group));
+        if (fault != null) {
+            return fault;
+        }
         if (copy.isEmpty()) {
             return lists.containsKey(node) ? Replica.STARTING : Replica.DOWN;
         }
@@ -218,6 +229,13 @@ public final class Overview {
             return Replica.LAGGING;
         }
         return isVoter ? Replica.FOLLOWER : Replica.LEARNER;
+    }
+
+    private static String state(GroupsResponse.Fault fault) {
+        Condition condition = new Condition(fault.code(), fault.detail(), true);
+        return condition.is(ConditionCode.REFUSED)
+                ? Replica.REFUSED
+                : condition.isDamage() ? Replica.DAMAGED : Replica.FAILED;
     }
 
     private static long tolerates(List<Replica> replicas) {

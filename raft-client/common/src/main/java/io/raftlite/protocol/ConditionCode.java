@@ -6,10 +6,13 @@ import java.util.Optional;
 
 /** The kinds of a member's {@linkplain StatusResponse.Condition conditions}, the worst first. {@code troubleshooting.md} explains each. */
 public enum ConditionCode {
+    DATA_DAMAGED,
+    OPEN_FAILED,
     HALTED,
     STOPPING,
     PROTOCOL_STALLED,
     NO_THREADS,
+    REFUSED,
     NO_LEADER,
     FOUNDER_MISSING,
     BOOTSTRAP_BLOCKED,

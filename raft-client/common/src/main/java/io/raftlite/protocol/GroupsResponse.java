@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  *
  * @param id the node's id
  * @param name the node's display name
+ * @param faults the copies that need a repair, or have failed to open; empty before release 1.5
  * @param nodes the ports of the nodes that may have other groups
  * @param catalogIndex the index of the node's copy of the catalog; empty if it has none
  * @param states {@code up}, {@code drained} or {@code unreachable} for each of the nodes, if the request has asked for that
@@ -19,6 +20,7 @@ public record GroupsResponse(
         String id,
         String name,
         List<Group> groups,
+        @Omitted List<Fault> faults,
         List<String> nodes,
         OptionalLong catalogIndex,
         @Omitted Optional<Map<String, String>> states,
@@ -27,6 +29,9 @@ public record GroupsResponse(
 
     /** The request for a list with details. Release 1.2 ignores the parameter. */
     public static final String DETAILS = PATH + "?details";
+
+    /** A {@linkplain StatusResponse.Condition condition} of the node's copy of a group. */
+    public record Fault(String group, String code, String detail) {}
 
     /**
      * What decides whether a node can take another group.

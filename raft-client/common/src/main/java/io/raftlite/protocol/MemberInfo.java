@@ -7,6 +7,7 @@ import java.util.OptionalLong;
  * A member, as the responding node sees it. Only a leader knows the progress of the others.
  *
  * @param kind {@code voter}, {@code learner}, {@code joining} or {@code leaving}
+ * @param incarnation the one that the configuration records: 0 for any, {@link #NO_DISK} for none; empty before release 1.5
  * @param refusal why messages to or from it are refused
  * @param refusalCode identifies that cause for programs; empty before release 1.3
  * @param upgradeRefused whether a proxy before it refuses to upgrade connections to links
@@ -18,6 +19,7 @@ public record MemberInfo(
         String name,
         String url,
         String kind,
+        @Omitted OptionalLong incarnation,
         boolean self,
         boolean leader,
         boolean reachable,
@@ -28,6 +30,14 @@ public record MemberInfo(
         @Omitted OptionalLong appliedIndex,
         @Omitted Optional<Boolean> installing,
         @Omitted String waitsFor) {
+    /** The incarnation that no member has. */
+    public static final long NO_DISK = (1L << 53) - 1;
+
+    /** Returns whether the first step of a repair is taken: it has no vote, and every disk of it is refused. */
+    public boolean isBarred() {
+        return incarnation.orElse(0) == NO_DISK && (kind.equals("joining") || kind.equals("learner"));
+    }
+
     /** How much of the log a member has; {@code lag} is the number of entries that it still needs. */
     public record Progress(long matchIndex, long lag, long lastContactMillis) implements Inline {}
 }

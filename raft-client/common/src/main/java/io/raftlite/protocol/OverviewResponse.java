@@ -98,12 +98,20 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
         /** Its node runs, but has not opened the group. */
         public static final String STARTING = "starting";
 
+        /** The others refuse it, because its data is lost or old. */
+        public static final String REFUSED = "refused";
+
+        public static final String DAMAGED = "damaged";
+
+        /** Its node has failed to open it, for another cause than damage. */
+        public static final String FAILED = "failed";
+
         public static final String HALTED = "halted";
         public static final String DOWN = "down";
 
         /** Returns whether it stays away until somebody repairs it. */
         public boolean hasFailed() {
-            return state.equals(DOWN) || state.equals(HALTED);
+            return List.of(DOWN, HALTED, REFUSED, DAMAGED, FAILED).contains(state);
         }
     }
 

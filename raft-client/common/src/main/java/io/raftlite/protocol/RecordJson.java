@@ -105,7 +105,7 @@ public final class RecordJson {
     }
 
     private static boolean isEmpty(Object value) {
-        return unwrap(value) == null || value.equals(false) || value.equals("");
+        return unwrap(value) == null || value.equals(false) || value.equals("") || value.equals(List.of());
     }
 
     private static boolean isInline(Type type) {

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  * each field. A field that a release does not send is empty, 0 or false.
  *
  * @param startId changes whenever the process, or one of its groups, starts
+ * @param memberIncarnation the random number of this member's data; empty before release 1.5
  * @param disk empty if the node keeps its data in memory
  * @param transfers the backups and restores on which the node works; empty for a release that does not count them
  * @param store empty unless the state machine is the key-value store
@@ -29,6 +30,7 @@ public record StatusResponse(
         @Omitted String zone,
         String clusterId,
         long logId,
+        @Omitted OptionalLong memberIncarnation,
         long recoveries,
         Optional<Instant> time,
         long electionTimeoutMillis,
@@ -94,6 +96,11 @@ public record StatusResponse(
 
         public boolean is(ConditionCode kind) {
             return code.equals(kind.code());
+        }
+
+        /** Returns whether the member's data must come from the others. */
+        public boolean isDamage() {
+            return is(ConditionCode.DATA_DAMAGED) || is(ConditionCode.LOG_DAMAGED);
         }
 
         public boolean isStall() {
@@ -170,6 +177,11 @@ public record StatusResponse(
             String tlsClients,
             List<String> tlsMembers,
             List<String> hosts) {}
+
+    /** Returns whether its configuration is committed, and not joint. */
+    public boolean hasSettledMembers() {
+        return !joint && configurationIndex <= commitIndex;
+    }
 
     /** Returns whether this is the status of a node, and not a response of some other server, or {@link #NONE}. */
     public boolean isFromNode() {

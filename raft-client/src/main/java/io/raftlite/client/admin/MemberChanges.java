@@ -8,6 +8,7 @@ import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.doctor.MemberAdvice;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
@@ -98,6 +99,13 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
             throw new IllegalStateException("onlyAt() does not work with replace(), which makes several changes");
         }
         return new Replacement(requireId(old), wait, progress).execute(requireId(id), address(url));
+    }
+
+    static Refused replacedByItself(String old) {
+        return new Refused(
+                old + " cannot replace itself: the new member has its id or its address; nothing was done",
+                "invalid-change",
+                Advice.of("to bring it back after its data was lost or damaged: ", MemberAdvice.repair(old)));
     }
 
     /** Returns the id for a new member. If the ids of all members are addresses, it is the one that the node gives itself. */
@@ -215,6 +223,9 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
         Members execute(String name, String address) throws InterruptedException {
             Members now = members();
             String id = idOfNew(now, name, address);
+            if (now.find(old).isPresent() && now.find(old).equals(now.find(id))) {
+                throw replacedByItself(old);
+            }
             boolean isGone = now.find(old).isEmpty();
             if (isGone && now.find(id).filter(Member::isVoter).isEmpty()) {
                 throw new Refused(

@@ -184,6 +184,11 @@ public final class NodeRemoval {
         List<Group> groups = groups();
         requireOneNode(groups);
         if (groups.stream()
+                .anyMatch(group ->
+                        find(group, old).isPresent() && find(group, old).equals(find(group, id)))) {
+            throw MemberChanges.replacedByItself(old);
+        }
+        if (groups.stream()
                         .noneMatch(group -> find(group, old).isPresent()
                                 || at(group, address).isPresent())
                 && groups.stream().noneMatch(group -> hasMember(group, old) || hasMember(group, id))) {
@@ -219,14 +224,7 @@ public final class NodeRemoval {
     private Groups.Node join(Group catalog, String id, URI address) {
         Optional<Groups.Node> known = at(catalog, address);
         if (known.equals(find(catalog, old))) {
-            throw new Refused(
-                    old + " has the address " + address + "; nothing was done",
-                    "invalid-change",
-                    Advice.of(
-                            "give the new node another port, or first remove the old one: ",
-                            new Advice(
-                                    "ClusterAdmin.removeNode()",
-                                    "raft-client members remove " + DisplayText.shellQuoted(old))));
+            throw MemberChanges.replacedByItself(old);
         }
         return known.orElseGet(() -> {
             try (AdminRequests one = cluster.group(catalog.name())) {
@@ -286,6 +284,11 @@ public final class NodeRemoval {
 
     /** Finds the old node's name, and refuses if it is ambiguous: the plan would empty one node, and the other lose its votes. */
     private void requireOneNode(List<Group> groups) {
+        findOne(groups, old).ifPresent(node -> name = node.name());
+    }
+
+    /** Returns the node with this id, name or address, as the catalog knows it if it does; refuses a name of several nodes. */
+    static Optional<Groups.Node> findOne(List<Group> groups, String old) {
         Map<String, Groups.Node> nodes = new TreeMap<>();
         for (Group group : groups) {
             // In a fixed group, a node may have another id.
@@ -302,7 +305,9 @@ public final class NodeRemoval {
                                     .map(node -> node.id() + " at " + node.url())
                                     .collect(Collectors.joining(", ")));
         }
-        nodes.values().forEach(node -> name = node.name());
+        return nodes.values().stream().findFirst().or(() -> groups.stream()
+                .flatMap(group -> find(group, old).stream())
+                .findFirst());
     }
 
     private void inEachGroup(Evacuation evacuation, Step step) throws InterruptedException {
@@ -399,7 +404,7 @@ public final class NodeRemoval {
         return new GroupRequests(cluster).list().all();
     }
 
-    private static boolean isCreated(Group group) {
+    static boolean isCreated(Group group) {
         return !group.kind().isEmpty() && !group.isCatalog();
     }
 
@@ -423,7 +428,7 @@ public final class NodeRemoval {
                 .toList();
     }
 
-    private static Optional<Groups.Node> at(Group group, URI address) {
+    static Optional<Groups.Node> at(Group group, URI address) {
         return group.nodes().stream()
                 .filter(member -> member.url().equals(Endpoint.withoutGroup(address)))
                 .findAny();

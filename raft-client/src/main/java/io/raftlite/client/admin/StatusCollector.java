@@ -46,7 +46,7 @@ public final class StatusCollector {
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
 
     /** More requests at a time would wait for connections until they time out. */
-    private static final int AT_A_TIME = 8;
+    static final int AT_A_TIME = 8;
 
     private final AdminRequests cluster;
 
@@ -115,10 +115,17 @@ public final class StatusCollector {
 
     /** Asks like {@link #examine}, for an examination of all groups. */
     private CompletableFuture<Survey> survey() {
-        return fetchAll()
-                .thenCompose(this::recheck)
-                .thenApply(StatusAggregator::new)
-                .thenCompose(aggregator -> judge(aggregator).thenApply(status -> new Survey(aggregator, status)));
+        return fetchAll().thenCompose(this::recheck).thenCompose(this::survey);
+    }
+
+    /** Asks all members once. */
+    CompletableFuture<Survey> surveyOnce() {
+        return fetchAll().thenCompose(this::survey);
+    }
+
+    private CompletableFuture<Survey> survey(List<StatusReport> all) {
+        StatusAggregator aggregator = new StatusAggregator(all);
+        return judge(aggregator).thenApply(status -> new Survey(aggregator, status));
     }
 
     private CompletableFuture<List<StatusReport>> recheck(List<StatusReport> all) {
@@ -235,7 +242,7 @@ public final class StatusCollector {
             StatusReport report = StatusReport.of(endpoint, response.json());
             return response.isSuccess() && report.response().isFromNode()
                     ? atOwnAddress(report, response.json())
-                    : StatusReport.unreachable(endpoint, UnreachableReason.problem(response));
+                    : StatusReport.refused(endpoint, response);
         });
     }
 

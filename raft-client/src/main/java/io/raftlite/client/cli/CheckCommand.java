@@ -85,7 +85,8 @@ final class CheckCommand extends Subcommand {
         String names = differing.stream().map(DataCheck.Digest::name).collect(Collectors.joining(" and "));
         return differing.size() == check.compared()
                 ? names + " have different data" + at + "; it is unknown which is right: compare their backups"
-                : names + " differs from the others" + at + "; stop it, keep its directory, and replace it";
+                : names + " differs from the others" + at
+                        + "; stop it, move its directory aside, start it, and repair it";
     }
 
     private static Object json(DataCheck check, List<DataCheck.Digest> differing) {

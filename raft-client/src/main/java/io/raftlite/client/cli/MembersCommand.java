@@ -5,6 +5,7 @@ import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.client.Repair;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
@@ -192,6 +193,48 @@ final class MembersCommand extends Subcommand {
             }
             return ExitCode.DONE;
         }
+    }
+
+    @Command(
+            name = "repair",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Brings back a member whose disk was wiped, damaged or rolled back, in every group that needs it. Asks first.")
+    int repair(
+            @Parameters(paramLabel = "ID") String id,
+            @Option(
+                            names = "--wait",
+                            paramLabel = "DURATION",
+                            defaultValue = "10m",
+                            description = "how long the member may take to catch up in one group [10m]")
+                    Duration wait)
+            throws IOException, InterruptedException {
+        requireId(id);
+        CommandContext context = context();
+        Repair plan = context.admin().planRepair(id);
+        plan.describe().forEach(context::note);
+        if (plan.sound() > 0) {
+            context.note(id + " is left alone in " + DisplayText.count(plan.sound(), "other group"));
+        }
+        confirm("Repair " + id + " with the data of the other members?");
+        Repair done;
+        try (ProgressLine line = ProgressLine.of(root().terminal())) {
+            done = context.admin().reportingTo(line).repair(id, wait, step -> {
+                line.erase();
+                context.note(step);
+            });
+        }
+        String groups = done.groups().containsKey("")
+                ? ""
+                : " in " + DisplayText.count(done.groups().size(), "group");
+        String whole = done.groups().containsKey("")
+                ? root().group().isEmpty() ? "the cluster" : "the group"
+                : "each of its groups";
+        context.print(
+                done,
+                List.of("repaired " + id + groups + "; " + whole + " tolerates "
+                        + (done.tolerates() == 0 ? "no failure" : DisplayText.count(done.tolerates(), "failure"))));
+        return ExitCode.DONE;
     }
 
     /** Returns which groups a removal concerns, for a question. The nodes are asked only if a person will read it. */

@@ -46,6 +46,7 @@ final class ConditionFindings {
         return switch (condition.kind().get()) {
             // These are states of the member, or of its disk, with advice of their own.
             case HALTED, STOPPING, NO_LEADER, CATCHING_UP, DISK_FULL -> Optional.empty();
+            case REFUSED, DATA_DAMAGED, LOG_DAMAGED, OPEN_FAILED -> Optional.empty();
             // BootstrapFindings and RecoveryFindings merge these for all nodes.
             case FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> Optional.empty();
             case PROTOCOL_STALLED ->
@@ -68,10 +69,6 @@ final class ConditionFindings {
                         false,
                         node + " has given up leadership, because its state machine hung or its entries were lost",
                         "read its log; if entries were lost, check whether large packets pass its link (MTU)"));
-            case LOG_DAMAGED ->
-                problem(
-                        "the data of " + node + " is damaged, so it would not start again: " + detail,
-                        "check its disk, and replace the node while it still runs");
             case SNAPSHOT_DAMAGED ->
                 problem(
                         "the snapshot of " + node + " is damaged: " + detail,
@@ -83,7 +80,7 @@ final class ConditionFindings {
             case DATA_CHECK_FAILING ->
                 problem(
                         node + " cannot read its own state: " + detail,
-                        "if its database is corrupt, replace the node; else fix the cause, and check the data again");
+                        "if its database is corrupt, move its directory aside, start it, and run raft-client members repair; else fix the cause, and check the data again");
             case BACKUP_FAILING ->
                 problem(
                         "the scheduled backups of " + node + " fail: " + detail,

@@ -10,6 +10,7 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,7 +86,8 @@ public final class Diagnosis {
                     .filter(node -> groupContext
                             .filter(all -> all.explained.contains(node.url()))
                             .isEmpty())
-                    .sorted(Comparator.comparing(node -> node.refusal().isEmpty()))
+                    .sorted(Comparator.comparing(node ->
+                            node.refusal().isEmpty() && state.fault(node).isEmpty()))
                     .forEach(this::examineNode);
         }
         examineReports();
@@ -332,6 +334,16 @@ public final class Diagnosis {
 
     private void examineNode(NodeStatus node) {
         MemberState own = state.of(node);
+        Optional<String> fault = state.fault(node);
+        if (fault.isPresent() && !NodeStatuses.isForeign(node)) {
+            if (own == MemberState.DOWN) {
+                adviseSilent(node, own);
+            }
+            problem(
+                    name(node) + " needs a repair: " + fault.get(),
+                    isServing() ? MemberAdvice.repair(node.id()) : AFTER_QUORUM);
+            return;
+        }
         switch (own) {
             case LEFT_BEHIND ->
                 problem(
@@ -363,7 +375,13 @@ public final class Diagnosis {
     }
 
     private void adviseSilent(NodeStatus node, MemberState own) {
-        if (own == MemberState.NOT_OPENED) {
+        Optional<Condition> failure = state.openFailure(node);
+        if (failure.isPresent()) {
+            problem(
+                    name(node) + " has failed to open the group: "
+                            + failure.get().detail(),
+                    "fix the cause, and restart it");
+        } else if (own == MemberState.NOT_OPENED) {
             problem(name(node) + " runs, but has not opened the group", UnreachableReason.NOT_OPENED_BY_MEMBER);
         } else if (own == MemberState.DOWN) {
             boolean isDistant = status.nodes().stream().anyMatch(NodeStatus::isVouchedFor);
@@ -397,21 +415,10 @@ public final class Diagnosis {
     }
 
     private void examineRefusal(NodeStatus node) {
-        if (node.refusal().isEmpty()) {
-            return;
-        }
-        String what = "messages to or from " + name(node) + " are refused: " + node.refusal();
-        if (!state.hasLostData(node)) {
-            problem(what, "do what this sentence says; the log of " + node.name() + " has more");
-        } else if (isServing()) {
+        if (!node.refusal().isEmpty()) {
             problem(
-                    what,
-                    "to remove it and add it again: ",
-                    change.remove(node.id()),
-                    ", then ",
-                    change.add(node.id(), node.url().toString()));
-        } else {
-            problem(what, AFTER_QUORUM);
+                    "messages to or from " + name(node) + " are refused: " + node.refusal(),
+                    "do what this sentence says; the log of " + node.name() + " has more");
         }
     }
 
@@ -516,6 +523,9 @@ public final class Diagnosis {
         if (member.installing()) {
             remark(name + " is receiving a snapshot", "wait until it is complete");
         }
+        if (needsRepair(id)) {
+            return;
+        }
         if (member.kind().equals("joining")) {
             remark(
                     name + " is joining, and will vote once it has caught up"
@@ -533,6 +543,11 @@ public final class Diagnosis {
                     "to make it a voter: ",
                     change.promote(id));
         }
+    }
+
+    private boolean needsRepair(String id) {
+        return status.nodes().stream()
+                .anyMatch(node -> node.id().equals(id) && state.fault(node).isPresent());
     }
 
     /** A node hosts groups without a vote in the catalog, so the learners of a large cluster are intended. */
@@ -573,7 +588,8 @@ public final class Diagnosis {
                     "start the members that do not respond: the change needs a majority of the old and of the new"
                             + " members");
         }
-        if (!isServing()) {
+        // A repair takes a vote, and gives it back.
+        if (!isServing() || members.stream().anyMatch(member -> !member.isVoter() && needsRepair(member.id()))) {
             return;
         }
         long voters = members.stream().filter(Member::isVoter).count();

@@ -3,9 +3,14 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides the state of one group, or of a cluster without groups, and that of each of its nodes. {@link Diagnosis} advises by these
@@ -55,7 +60,7 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
         if (!node.reachable()) {
             return node.isVouchedFor() ? MemberState.DISTANT : MemberState.DOWN;
         }
-        return node.refusal().isEmpty() ? ofRunning(node) : MemberState.REFUSED;
+        return node.refusal().isEmpty() && !hasLostData(node) ? ofRunning(node) : MemberState.REFUSED;
     }
 
     private MemberState ofRunning(NodeStatus node) {
@@ -103,7 +108,11 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
 
     /** Returns the voters that take no part in the protocol. */
     List<NodeStatus> down() {
-        return voters(node -> node.isHalted() || (!node.reachable() && !node.isVouchedFor()));
+        return voters(GroupState::isDown);
+    }
+
+    private static boolean isDown(NodeStatus node) {
+        return node.isHalted() || (!node.reachable() && !node.isVouchedFor());
     }
 
     /** Returns how many more voters may go down; negative if the quorum is lost. */
@@ -111,9 +120,75 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
         return voterCount() - down().size() - neededVoters();
     }
 
-    /** Returns whether the members refuse a node because its data is lost or old. */
+    /**
+     * Returns whether the members refuse a node because its data is lost or old. The incarnations show that before the first refusal,
+     * for which a quiescent group may need a minute.
+     */
     boolean hasLostData(NodeStatus node) {
+        OptionalLong recorded = recorded(node).map(MemberInfo::incarnation).orElse(OptionalLong.empty());
+        OptionalLong own = report(node)
+                .map(report -> report.response().memberIncarnation())
+                .orElse(OptionalLong.empty());
+        if (recorded.equals(OptionalLong.of(MemberInfo.NO_DISK))) {
+            return true;
+        }
+        if (recorded.isPresent() && recorded.getAsLong() != 0 && own.isPresent()) {
+            return !recorded.equals(own);
+        }
+        if (recorded.isPresent() && recorded.getAsLong() == 0) {
+            // Without a leader, these may be the first members, as a wiped founder has them.
+            return status.leader().isEmpty()
+                    && conditions(node).anyMatch(condition -> condition.is(ConditionCode.REFUSED));
+        }
         return members.stream().anyMatch(member -> member.id().equals(node.id()) && MemberLists.hasLostData(member));
+    }
+
+    /** Returns a node as the newest configuration has it. */
+    Optional<MemberInfo> recorded(NodeStatus node) {
+        return StatusAggregator.newest(reports).stream()
+                .flatMap(newest -> newest.response().members().stream())
+                .filter(member -> member.id().equals(node.id()))
+                .findFirst();
+    }
+
+    /** Returns the conditions of a node, or why it has failed to open the group. It then reports no id. */
+    private Stream<Condition> conditions(NodeStatus node) {
+        return report(node)
+                .or(() -> reports.stream()
+                        .filter(report -> report.url().equals(node.url()))
+                        .findFirst())
+                .stream()
+                .flatMap(report -> report.response().conditions().stream());
+    }
+
+    Optional<Condition> openFailure(NodeStatus node) {
+        return node.reachable() ? Optional.empty() : conditions(node).findFirst();
+    }
+
+    Optional<Condition> damage(NodeStatus node) {
+        return conditions(node).filter(Condition::isDamage).findFirst();
+    }
+
+    /** Returns why a node needs a repair, as a clause. */
+    Optional<String> fault(NodeStatus node) {
+        if (damage(node).isPresent()) {
+            return damage(node).map(damage -> "its data is damaged: " + damage.detail());
+        }
+        if (recorded(node).filter(MemberInfo::isBarred).isPresent()) {
+            return Optional.of("it is barred, because its repair has not ended");
+        }
+        return Optional.of("the others refuse it, because its data is lost or old")
+                .filter(text -> hasLostData(node));
+    }
+
+    /** Returns the ids of the voters that cannot commit the repair of a node: that node, and those that are down or refused. */
+    List<String> missingVoters(NodeStatus repaired) {
+        return status.nodes().stream()
+                .filter(node -> members.stream()
+                        .anyMatch(member -> member.isVoter() && member.id().equals(node.id())))
+                .filter(node -> node.id().equals(repaired.id()) || isDown(node) || hasLostData(node))
+                .map(NodeStatus::id)
+                .toList();
     }
 
     /** Returns the nodes whose own addresses differ from those in the configuration. */

@@ -25,15 +25,19 @@ import java.util.stream.Stream;
 
 /** Examines all groups. A fault of a node is one finding, whatever the number of its groups; so is one that several groups have. */
 public final class GroupsExamination {
-    static final int NAMED_GROUPS = 5;
 
     private static final Finding NO_GROUP = new Finding(
             true,
             "the nodes are made for several groups, but have started none",
             "wait if their program has just begun; else let it call RaftGroups.group or RaftGroups.store");
 
-    /** A node as a member of one group. */
-    private record Replica(NodeStatus node, ClusterStatus group, boolean hasLostData) {}
+    /**
+     * A node as a member of one group.
+     *
+     * @param fault why it needs a repair there
+     */
+    private record Replica(
+            NodeStatus node, String name, ClusterStatus group, boolean hasLostData, Optional<String> fault) {}
 
     private final Groups groups;
     private final OverviewResponse overview;
@@ -44,21 +48,28 @@ public final class GroupsExamination {
     /** The nodes that are dead, or have lost their data. */
     private final Set<URI> lost = new HashSet<>();
 
+    /** The nodes that were told to need a repair, by group. */
+    private final Map<String, Set<URI>> repairable = new TreeMap<>();
+
     private final List<Finding> findings = new ArrayList<>();
 
     private GroupsExamination(Groups groups, OverviewResponse overview, Map<Group, Survey> surveys) {
         this.groups = groups;
         this.overview = overview;
         this.surveys = surveys;
-        for (Survey survey : surveys.values()) {
-            GroupState state = new GroupState(
-                    survey.status(),
-                    survey.aggregator().reports(),
-                    survey.aggregator().members());
-            NodeStatuses.unremoved(survey.status()).stream()
-                    .map(NodeStatuses::ofNode)
-                    .forEach(node -> replicas.computeIfAbsent(node.url(), url -> new ArrayList<>())
-                            .add(new Replica(node, survey.status(), state.hasLostData(node))));
+        for (Map.Entry<Group, Survey> group : surveys.entrySet()) {
+            Survey survey = group.getValue();
+            GroupState state = survey.state();
+            for (NodeStatus member : NodeStatuses.unremoved(survey.status())) {
+                NodeStatus node = NodeStatuses.ofNode(member);
+                replicas.computeIfAbsent(node.url(), url -> new ArrayList<>())
+                        .add(new Replica(
+                                node,
+                                group.getKey().name(),
+                                survey.status(),
+                                state.hasLostData(member),
+                                state.fault(member)));
+            }
             survey.aggregator().reports().stream()
                     .filter(StatusReport::isReachable)
                     .map(StatusReport::ofNode)
@@ -147,7 +158,7 @@ public final class GroupsExamination {
             problem(
                     Diagnosis.name(node) + " has lost its data, so the others refuse it" + effect,
                     isServed
-                            ? Advice.of("stop it, and ", replacement(node))
+                            ? MemberAdvice.repair(node.id())
                             : "keep it running, and first do what is said about the groups without a leader");
         } else if (!runs) {
             lost.add(node.url());
@@ -155,13 +166,38 @@ public final class GroupsExamination {
                     Diagnosis.name(node) + " does not respond: " + node.problem() + effect,
                     UnreachableReason.of(node).advice(),
                     isServed ? Advice.of("; if it is lost for good, ", replacement(node)) : "");
-        } else if (find(ofNode, NodeStatus::diskFull).isPresent()) {
+        } else {
+            examineRunning(node, ofNode);
+        }
+    }
+
+    private void examineRunning(NodeStatus node, List<Replica> ofNode) {
+        if (find(ofNode, NodeStatus::diskFull).isPresent()) {
             findings.add(NodeFindings.fullDisk(
                     node.name(),
                     Optional.ofNullable(reports.get(node.url()))
                             .map(StatusReport::directory)
                             .orElse("")));
         }
+        List<Replica> faulty =
+                ofNode.stream().filter(GroupsExamination::isRepairable).toList();
+        if (!faulty.isEmpty()) {
+            String separator = faulty.size() == 1 ? ": " : "; in " + faulty.get(0).name + ", ";
+            faulty.forEach(replica -> repairable
+                    .computeIfAbsent(replica.name, first -> new HashSet<>())
+                    .add(node.url()));
+            problem(
+                    Diagnosis.name(node) + " needs a repair"
+                            + DisplayText.inGroups(
+                                    faulty.stream().map(Replica::name).toList()) + separator
+                            + faulty.get(0).fault.orElseThrow(),
+                    MemberAdvice.repair(node.id()));
+        }
+    }
+
+    /** In a group without a quorum, the fault is one of the findings of that group. */
+    private static boolean isRepairable(Replica replica) {
+        return replica.fault.isPresent() && replica.group.health() != ClusterStatus.Health.UNAVAILABLE;
     }
 
     private void problem(String what, Object... advice) {
@@ -203,7 +239,7 @@ public final class GroupsExamination {
                 .toList();
         if (!missing.isEmpty() && !lost.contains(standby.url())) {
             problem(
-                    "the standby " + standby.name() + " has no copy of " + listed(missing),
+                    "the standby " + standby.name() + " has no copy of " + DisplayText.listed(missing),
                     "wait if the group is new or moving; else upgrade its nodes to release 1.3, and let the standby's program"
                             + " register its kind, or start it if it is fixed");
         }
@@ -256,7 +292,9 @@ public final class GroupsExamination {
         PlacementAdvice placement = new PlacementAdvice(overview, lostIds);
         faults.forEach((fault, advice) -> findings.add(Findings.of(
                 fault.isProblem,
-                "in " + listed(advice.keySet().stream().map(Group::name).toList()) + ": " + fault.what,
+                "in "
+                        + DisplayText.listed(
+                                advice.keySet().stream().map(Group::name).toList()) + ": " + fault.what,
                 combined(advice, growth, placement))));
     }
 
@@ -272,13 +310,15 @@ public final class GroupsExamination {
             }
         });
         return Stream.concat(
-                        others.values().stream().limit(NAMED_GROUPS).distinct(), placement.additions(voters).stream())
+                        others.values().stream().limit(DisplayText.NAMED_GROUPS).distinct(),
+                        placement.additions(voters).stream())
                 .reduce((one, other) -> Advice.of(one, "; ", other))
                 .orElseThrow();
     }
 
     private Set<URI> explained(String group) {
         Set<URI> nodes = new HashSet<>(lost);
+        nodes.addAll(repairable.getOrDefault(group, Set.of()));
         Stream.concat(groups.leftovers().stream(), groups.orphans().stream())
                 .filter(leftover -> leftover.group().equals(group))
                 .flatMap(leftover ->
@@ -326,7 +366,7 @@ public final class GroupsExamination {
         }
         pending.forEach((node, names) -> findings.add(new Finding(
                 false,
-                node + " has a leftover of " + listed(names) + ", after a delete or a move",
+                node + " has a leftover of " + DisplayText.listed(names) + ", after a delete or a move",
                 "nothing: " + node + " deletes it by itself when it runs")));
         for (Groups.Leftover orphan : groups.orphans()) {
             problem(
@@ -334,11 +374,5 @@ public final class GroupsExamination {
                     "unless you need its data, delete this copy: ",
                     new MemberAdvice(orphan.group()).prune(orphan.node()));
         }
-    }
-
-    /** Names the first few groups, and counts the others. */
-    static String listed(List<String> groups) {
-        String first = String.join(", ", groups.subList(0, Math.min(groups.size(), NAMED_GROUPS)));
-        return groups.size() > NAMED_GROUPS ? first + " and " + (groups.size() - NAMED_GROUPS) + " more" : first;
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param group the group to which the commands apply; empty for a cluster without groups, and for all groups
  */
-record MemberAdvice(String group) {
+public record MemberAdvice(String group) {
     /** The placeholder for a zone that the operator chooses. */
     static final String ANY_ZONE = "ZONE";
 
@@ -57,7 +57,7 @@ record MemberAdvice(String group) {
     }
 
     /** Returns how to continue without some nodes. It concerns all groups. */
-    static Advice recover(List<String> lost) {
+    public static Advice recover(List<String> lost) {
         String quoted = lost.stream().map(id -> '"' + id + '"').collect(Collectors.joining(", "));
         return Advice.of(
                 new Advice(
@@ -65,6 +65,13 @@ record MemberAdvice(String group) {
                         "raft-client recover"
                                 + (lost.isEmpty() ? "" : " --lost " + DisplayText.shellQuoted(String.join(",", lost)))),
                 ", which first shows what will be lost");
+    }
+
+    /** Returns how to bring back a member whose data is lost, old or damaged. It concerns all groups. */
+    public static Advice repair(String id) {
+        return new Advice(
+                "ClusterAdmin.repair(\"" + id + "\", wait, steps)",
+                "raft-client members repair " + DisplayText.shellQuoted(id));
     }
 
     /** Returns how to add a node to several groups. */
@@ -81,13 +88,13 @@ record MemberAdvice(String group) {
         return advice("members()", "");
     }
 
-    Advice add(String id, String url) {
+    public Advice add(String id, String url) {
         return advice(
                 "add(\"" + id + "\", URI.create(\"" + url + "\"))",
                 " add " + DisplayText.shellQuoted(id) + " --url " + DisplayText.shellQuoted(url));
     }
 
-    Advice remove(String id) {
+    public Advice remove(String id) {
         return advice("remove(\"" + id + "\")", " remove " + DisplayText.shellQuoted(id));
     }
 

@@ -55,7 +55,7 @@ public final class MemberLists {
                 .findFirst();
     }
 
-    /** Returns whether it is refused because its data is lost or old. That lasts until it is removed. */
+    /** Returns whether it is refused because its data is lost or old. That lasts until it is repaired. */
     static boolean hasLostData(Member member) {
         return member.refusalCode().isEmpty()
                 ? member.refusal().contains(WIPED_IN_RELEASE_12)

@@ -44,7 +44,11 @@ public final class StatusAggregator {
         this.reports = all.stream()
                 .filter(report -> !report.isReachable() || report.clusterId().equals(cluster))
                 .toList();
-        this.newest = reports.stream()
+        this.newest = newest(reports);
+    }
+
+    static Optional<StatusReport> newest(List<StatusReport> reports) {
+        return reports.stream()
                 .filter(report -> !report.members().isEmpty())
                 .max(Comparator.comparing(
                                 (StatusReport report) -> report.status().isLeader())

@@ -1,9 +1,12 @@
 package io.raftlite.client.doctor;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.LeaderInfo;
 import io.raftlite.protocol.RecordJson;
@@ -19,7 +22,7 @@ import java.util.Locale;
  *
  * @param status the status for the public interface
  * @param members the members of its configuration
- * @param response what the node has sent; {@link StatusResponse#NONE} if it does not respond
+ * @param response what the node has sent; empty if it does not respond, except for why it has failed to open its group
  * @param halted why the node has halted; empty if it runs
  * @param receivedAt when the response came, by the clock of this machine
  */
@@ -31,6 +34,24 @@ public record StatusReport(
     public static StatusReport unreachable(URI endpoint, String problem) {
         return new StatusReport(
                 NodeStatuses.unreachable(endpoint, problem), List.of(), StatusResponse.NONE, "", Instant.now());
+    }
+
+    /** Returns the report of a node that has sent something other than its status. It may say why it has not opened the group. */
+    public static StatusReport refused(URI endpoint, NodeResponse refusal) {
+        JsonObject status = new JsonObject();
+        if (Json.has(refusal.json(), "condition")) {
+            JsonObject condition = Json.of("code", Json.string(refusal.json(), "condition"));
+            condition.addProperty("detail", Json.string(refusal.json(), "cause"));
+            JsonArray conditions = new JsonArray();
+            conditions.add(condition);
+            status.add("conditions", conditions);
+        }
+        return new StatusReport(
+                NodeStatuses.unreachable(endpoint, UnreachableReason.problem(refusal)),
+                List.of(),
+                RecordJson.read(StatusResponse.class, status),
+                "",
+                Instant.now());
     }
 
     public static StatusReport of(URI endpoint, JsonObject json) {

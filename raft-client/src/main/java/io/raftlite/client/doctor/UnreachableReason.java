@@ -5,6 +5,7 @@ import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
 import java.util.Arrays;
 
 /**
@@ -80,10 +81,15 @@ public enum UnreachableReason {
             case "forbidden" -> FORBIDDEN.mark + response.reason();
             case "not-encrypted" -> TLS_ONLY.mark;
             case "group-required" -> GROUPED.mark;
-            case "no-group" -> NOT_OPENED.mark + Endpoint.groupName(response.from());
+            case "no-group" -> NOT_OPENED.mark + Endpoint.groupName(response.from()) + cause(response);
             case "no-such-path" -> namesGroup ? UNGROUPED.mark : response.reason();
             default -> response.reason();
         };
+    }
+
+    private static String cause(NodeResponse response) {
+        String cause = Json.string(response.json(), "cause");
+        return cause.isEmpty() ? "" : ": " + cause;
     }
 
     /** Returns the verdict for a cluster in which no node has sent its status, one of them for this reason. */

@@ -97,7 +97,7 @@ public final class ZoneFindings {
     }
 
     private static String names(List<Group> groups) {
-        return GroupsExamination.listed(groups.stream().map(Group::name).toList());
+        return DisplayText.listed(groups.stream().map(Group::name).toList());
     }
 
     /** A move in progress counts as done, as for the planner. */
@@ -165,7 +165,7 @@ public final class ZoneFindings {
     /** Returns a command about the surplus voter of each group that a finding names. */
     private Advice commands(List<Group> groups, BiFunction<MemberAdvice, String, Advice> command) {
         return groups.stream()
-                .limit(GroupsExamination.NAMED_GROUPS)
+                .limit(DisplayText.NAMED_GROUPS)
                 .map(group -> command.apply(
                         new MemberAdvice(group.name()),
                         surplus(criticalZone(voters(group))).id()))

@@ -8,6 +8,10 @@ import java.util.Locale;
  * the terminal; the dashboard escapes them in the same way.
  */
 public final class DisplayText {
+
+    /** How many groups a sentence names. */
+    public static final int NAMED_GROUPS = 5;
+
     private static final int MAX_LISTED = 5;
 
     private DisplayText() {}
@@ -86,5 +90,16 @@ public final class DisplayText {
     public static String abbreviate(List<String> names) {
         return String.join(", ", names.subList(0, Math.min(MAX_LISTED, names.size())))
                 + (names.size() > MAX_LISTED ? " and " + (names.size() - MAX_LISTED) + " more" : "");
+    }
+
+    /** Names the first few groups, and counts the others. */
+    public static String listed(List<String> groups) {
+        String first = String.join(", ", groups.subList(0, Math.min(groups.size(), NAMED_GROUPS)));
+        return groups.size() > NAMED_GROUPS ? first + " and " + (groups.size() - NAMED_GROUPS) + " more" : first;
+    }
+
+    /** Returns a phrase such as {@code " in orders"}; nothing for a cluster without groups, which has the empty name. */
+    public static String inGroups(List<String> groups) {
+        return listed(groups).isEmpty() ? "" : " in " + listed(groups);
     }
 }

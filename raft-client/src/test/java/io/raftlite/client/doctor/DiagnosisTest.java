@@ -288,17 +288,16 @@ class DiagnosisTest {
     }
 
     @Test
-    void member_that_must_be_added_again_comes_with_the_calls_for_it() {
-        assertThat(findingsOfRefusal("wiped", "in any words"))
-                .contains("ClusterAdmin.remove(\"C\"), then ClusterAdmin.add(\"C\", URI.create(\"http://C:1\"))");
+    void a_member_that_needs_a_repair_comes_with_the_call_for_it() {
+        assertThat(findingsOfRefusal("wiped", "in any words")).contains("ClusterAdmin.repair(\"C\", wait, steps)");
     }
 
     @Test
     void the_words_of_a_refusal_count_only_if_it_has_no_code_as_in_release_12() {
         String sentence = "it forgot: remove the member and add it again";
 
-        assertThat(findingsOfRefusal("", sentence)).contains("ClusterAdmin.remove(\"C\")");
-        assertThat(findingsOfRefusal("other-log", sentence)).doesNotContain("ClusterAdmin.remove");
+        assertThat(findingsOfRefusal("", sentence)).contains("ClusterAdmin.repair(\"C\"");
+        assertThat(findingsOfRefusal("other-log", sentence)).doesNotContain("ClusterAdmin.repair");
     }
 
     @Test

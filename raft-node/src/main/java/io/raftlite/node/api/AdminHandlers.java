@@ -6,6 +6,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.AccessRights;
@@ -33,7 +34,7 @@ import java.util.function.Predicate;
 public final class AdminHandlers {
     private static final String CHANGE_FORM = "the body must be a JSON object like"
             + " {\"change\":\"add\",\"id\":\"D\",\"url\":\"http://localhost:5003\"}; a change is one of"
-            + " add, remove, promote, demote, move, replace";
+            + " add, remove, promote, demote, move, replace, bar, readmit";
     private static final Map<String, JsonBody.Kind> CHANGE_FIELDS = Map.of(
             "change", JsonBody.Kind.TEXT,
             "id", JsonBody.Kind.TEXT,
@@ -43,6 +44,8 @@ public final class AdminHandlers {
             "index", JsonBody.Kind.NUMBER,
             "force", JsonBody.Kind.FLAG);
     private static final List<String> VOTE_CHANGES = List.of("promote", "demote");
+    private static final Map<String, RepairStep.Kind> REPAIR_STEPS =
+            Map.of("bar", RepairStep.Kind.BAR, "readmit", RepairStep.Kind.READMIT);
     private static final String TRANSFER_FORM = "the body must be a JSON object like {\"to\":\"B\"}, or {}";
 
     private final ServedNode node;
@@ -73,6 +76,12 @@ public final class AdminHandlers {
 
     CompletableFuture<ApiResponse> changeMembers(ApiRequest request) {
         JsonBody body = JsonBody.parse(request.body(), CHANGE_FORM, CHANGE_FIELDS);
+        RepairStep.Kind repair = REPAIR_STEPS.get(body.requireText("change"));
+        if (repair != null) {
+            RepairStep step = new RepairStep(
+                    repair, known(body.requireText("id")), body.number("index", 0), body.flag("force", false));
+            return gateway.atLeader(request, () -> node.calls().repair(step).thenCompose(this::awaitCommitted));
+        }
         ConfigurationChange change =
                 new ConfigurationChange(steps(body), body.number("index", 0), body.flag("force", false));
         if (node.report().isRunTimeGroup() && !VOTE_CHANGES.contains(body.requireText("change"))) {

@@ -72,13 +72,21 @@ public final class Gateway {
     public CompletableFuture<ApiResponse> write(ApiRequest request, Supplier<CompletableFuture<ApiResponse>> work) {
         boolean isForwarded =
                 request.parameter(Parameter.FORWARD).filter("false"::equals).isEmpty();
-        return isForwarded || node.status().isLeader()
+        return isForwarded ? read(work) : atLeader(request, work);
+    }
+
+    /** Executes a request if this node leads, and else redirects the client to the leader. */
+    CompletableFuture<ApiResponse> atLeader(ApiRequest request, Supplier<CompletableFuture<ApiResponse>> work) {
+        return node.status().isLeader()
                 ? read(work)
                 : withLeader(status -> status.isLeader() ? readHere(work) : completedFuture(redirect(request, status)));
     }
 
     /** Waits for a leader, before work that would fail at once without one. */
     CompletableFuture<ApiResponse> withLeader(Function<Status, CompletableFuture<ApiResponse>> work) {
+        if (node.report().isRefused()) {
+            return completedFuture(noLeader());
+        }
         return read(() -> node.await(status -> !status.leader().isNone(), leaderTimeout)
                 .thenCompose(status -> status.leader().isNone() ? completedFuture(noLeader()) : work.apply(status)));
     }
@@ -143,6 +151,10 @@ public final class Gateway {
     }
 
     private ApiResponse noLeader() {
+        if (node.report().isRefused()) {
+            return Problem.NO_LEADER.response(
+                    "the other members refuse this node, because its data is lost or old; nothing was done", members);
+        }
         return Problem.NO_LEADER.response(
                 "there was no leader within " + leaderTimeout.toMillis() + " ms"
                         + (node.report().isDiskFull() ? ", and the disk of this node is full" : "")

@@ -123,6 +123,7 @@ public final class MembershipView implements ResponseContext {
                 name(member.id()),
                 member.address(),
                 member.kind().name().toLowerCase(Locale.ROOT),
+                OptionalLong.of(member.incarnation()),
                 self,
                 member.id().equals(status.leader()),
                 self || (connection != null && connection.reachable()),
@@ -137,7 +138,7 @@ public final class MembershipView implements ResponseContext {
                         : peer.map(Status.Peer::appliedIndex).orElse(OptionalLong.empty()),
                 peer.map(Status.Peer::installing),
                 peer.filter(known -> member.kind() == Member.Kind.JOINING)
-                        .map(joining -> whyNoVote(status, joining))
+                        .map(joining -> member.isBarred() ? "its repair has not ended" : whyNoVote(status, joining))
                         .orElse(""));
     }
 

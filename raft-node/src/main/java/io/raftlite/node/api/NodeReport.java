@@ -49,6 +49,9 @@ public interface NodeReport {
 
     boolean isDiskFull();
 
+    /** Returns whether the other members refuse this one, so that it will hear no leader. Cheap. */
+    boolean isRefused();
+
     /** Returns why commands were slow within the last minute, if they were. */
     Optional<String> slow();
 

@@ -165,7 +165,7 @@ public final class NodeBootstrap {
         try {
             return config.inMemory() ? Optional.empty() : DataDirectory.birth(config.data());
         } catch (StorageException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
     }
 
@@ -173,7 +173,7 @@ public final class NodeBootstrap {
         try {
             return DataDirectory.isRecovered(config.data());
         } catch (StorageException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
     }
 
@@ -225,7 +225,7 @@ public final class NodeBootstrap {
                     .anyMatch(member -> Addresses.isSamePort(
                             URI.create(member.address()), config.join().orElseThrow()));
         } catch (IOException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
     }
 
@@ -320,7 +320,7 @@ public final class NodeBootstrap {
             }
             return directory;
         } catch (IOException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
     }
 
@@ -475,7 +475,7 @@ public final class NodeBootstrap {
             }
             return BackupBootstrap.check(config).orElse(cluster);
         } catch (IOException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
     }
 
@@ -489,7 +489,7 @@ public final class NodeBootstrap {
                 GroupsDirectory.check(config.data());
             }
         } catch (StorageException refused) {
-            throw StartFailures.of(refused);
+            throw StartFailures.of(config, refused);
         }
         if (hasCatalog) {
             var unused = check(GroupConfigs.catalog(config), config.data());

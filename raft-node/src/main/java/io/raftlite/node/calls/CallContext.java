@@ -2,6 +2,7 @@ package io.raftlite.node.calls;
 
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
@@ -22,6 +23,11 @@ public interface CallContext {
     /** Returns false if this node knows no leader, and has no reason to expect one soon. */
     default boolean expectsLeader() {
         return true;
+    }
+
+    /** Takes a step of a repair at this node's own replica. It is no {@link Call}, because earlier releases would not know its kind. */
+    default CompletableFuture<Applied> repair(RepairStep step) {
+        return CompletableFuture.failedFuture(new RaftException.NotLeader(NodeId.NONE));
     }
 
     /** Completes when the leader differs from {@code known}, or after {@code limit}; never fails. */

@@ -4,6 +4,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
+import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -254,6 +255,11 @@ public final class Calls implements AutoCloseable {
 
     public CompletableFuture<Applied> change(ConfigurationChange change) {
         return call(others, new Call.Change(change), false);
+    }
+
+    /** Takes a step of a repair if this node leads; it is not forwarded. */
+    public CompletableFuture<Applied> repair(RepairStep step) {
+        return context.repair(step);
     }
 
     public CompletableFuture<Applied> transferLeadership(NodeId target) {

@@ -1,9 +1,11 @@
 package io.raftlite.node.catalog;
 
 import io.raftlite.common.AtomicFile;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.OwnerOnlyFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -25,9 +27,9 @@ public record GroupFile(String id, String kind, long firstIndex) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        Matcher lines = FORMAT.matcher(Files.readString(file));
+        Matcher lines = FORMAT.matcher(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         if (!lines.matches()) {
-            throw new IOException(file + " is damaged; copy it from another member of the group");
+            throw new DamagedDataException(file + " is damaged");
         }
         return Optional.of(new GroupFile(lines.group(1), lines.group(2), Long.parseLong(lines.group(3))));
     }

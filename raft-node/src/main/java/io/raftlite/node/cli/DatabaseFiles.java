@@ -26,7 +26,7 @@ record DatabaseFiles(long count, long bytes, boolean isNeeded) {
     Optional<String> damage() {
         return isNeeded && count == 0
                 ? Optional.of("the snapshot refers to a database, but the directory " + StateDirectory.NAME
-                        + " has no files; put them back, or replace this member")
+                        + " has no files; put them back, or repair this member")
                 : Optional.empty();
     }
 }

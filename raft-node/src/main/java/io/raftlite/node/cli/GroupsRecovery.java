@@ -101,7 +101,7 @@ final class GroupsRecovery {
                 index,
                 state.base().index(),
                 members.logId(),
-                state.commitHint(),
+                Math.min(state.commitHint(), state.lastIndex()),
                 state.hardState().term());
         String address =
                 members.member(data.birth().self()).map(Member::address).orElse("");

@@ -23,6 +23,7 @@ import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.GroupsResponse.GroupDetails;
 import io.raftlite.protocol.GroupsResponse.NodeDetails;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -54,10 +55,17 @@ public final class GroupLocator {
     private final HostedGroups groups;
     private final Optional<ManagedGroups> catalog;
     private final GroupReadiness inventory;
+    private final DamagedCopies copies;
     private final AtomicInteger opening = new AtomicInteger();
     private volatile long openedNanos = System.nanoTime();
 
-    public GroupLocator(NodeHost host, HostedGroups groups, Optional<ManagedGroups> catalog, GroupReadiness inventory) {
+    public GroupLocator(
+            NodeHost host,
+            HostedGroups groups,
+            Optional<ManagedGroups> catalog,
+            GroupReadiness inventory,
+            DamagedCopies copies) {
+        this.copies = copies;
         this.inventory = inventory;
         this.host = host;
         this.groups = groups;
@@ -86,6 +94,7 @@ public final class GroupLocator {
                 groups.all().entrySet().stream()
                         .map(group -> describe(group.getKey(), group.getValue(), details.isPresent()))
                         .toList(),
+                copies.faults(),
                 List.copyOf(nodes()),
                 catalog.stream().mapToLong(own -> own.catalog().state().index()).findAny(),
                 states,
@@ -206,10 +215,15 @@ public final class GroupLocator {
                 .isPresent();
     }
 
-    /** Responds to a client's request for a group that does not run here. Never fails. */
-    CompletableFuture<ApiResponse> missing(String group, ResponseContext pages) {
+    /**
+     * Responds to a client's request for a group that does not run here. Never fails.
+     *
+     * @param showsCause whether to say why the group has failed to open, which may name files
+     */
+    CompletableFuture<ApiResponse> missing(String group, boolean showsCause, ResponseContext pages) {
+        Optional<Condition> cause = copies.fault(group).filter(fault -> showsCause);
         return isCatalogCurrent(group)
-                .thenApplyAsync(current -> missing(group, current, pages), host.background())
+                .thenApplyAsync(current -> missing(group, current, cause, pages), host.background())
                 .exceptionally(failure -> Problem.NODE_STOPPING.response("the node is about to stop", pages));
     }
 
@@ -234,7 +248,8 @@ public final class GroupLocator {
         return Timer.OF_NODES.completeAfter(READ_TIMEOUT, isCurrent, () -> false, host.background());
     }
 
-    private ApiResponse missing(String group, boolean isCatalogCurrent, ResponseContext pages) {
+    private ApiResponse missing(
+            String group, boolean isCatalogCurrent, Optional<Condition> cause, ResponseContext pages) {
         Optional<GroupEntry> listed =
                 catalog.flatMap(own -> own.catalog().state().group(group));
         Collection<String> ports =
@@ -249,8 +264,9 @@ public final class GroupLocator {
         List<URI> nodes = ports.stream()
                 .map(port -> Addresses.inGroup(URI.create(port), group))
                 .toList();
-        return Problem.NO_GROUP.response(
-                notStarted(group), pages, new JsonBuilder().put("nodes", nodes).put("presence", presence));
+        JsonBuilder more = new JsonBuilder().put("nodes", nodes).put("presence", presence);
+        cause.ifPresent(fault -> more.put("condition", fault.code()).put("cause", fault.detail()));
+        return Problem.NO_GROUP.response(notStarted(group), pages, more);
     }
 
     static String notStarted(String group) {

@@ -7,6 +7,7 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.members.MemberRegistration;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ public final class GroupReadiness {
                 .map(group -> MemberRegistration.isRemoved(group.status()) && !name.equals(Catalog.NAME)
                         ? ""
                         : group.obstacle())
+                .or(() -> groups.failure(name).map(Condition::detail))
                 .orElse("the node has not opened it");
         return reason.isEmpty() ? "" : name + ": " + reason;
     }

@@ -5,12 +5,16 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.group.Shutdown;
 import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -27,6 +31,9 @@ public final class HostedGroups {
 
     /** Can be read while a group is being started, which may take long. */
     private final Map<String, RunningGroup> groups = new ConcurrentSkipListMap<>();
+
+    /** Why the last start of a group has failed. */
+    private final Map<String, Condition> failures = new ConcurrentSkipListMap<>();
 
     private final LeaderBalancer balancer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -48,6 +55,29 @@ public final class HostedGroups {
     /** Returns a view, in the order of the names. */
     public Map<String, RunningGroup> all() {
         return Collections.unmodifiableMap(groups);
+    }
+
+    /** Records why a group could not be opened, until it starts or is deleted. */
+    public void failed(String name, Throwable cause) {
+        failures.put(
+                name,
+                DamagedDataException.in(cause)
+                        .map(damage -> Condition.of(ConditionCode.DATA_DAMAGED, damage.fault(), true))
+                        .orElseGet(() ->
+                                Condition.of(ConditionCode.OPEN_FAILED, String.valueOf(cause.getMessage()), true)));
+    }
+
+    /** Returns a view of the names of the groups that could not be opened. */
+    Set<String> failed() {
+        return Collections.unmodifiableSet(failures.keySet());
+    }
+
+    Optional<Condition> failure(String name) {
+        return Optional.ofNullable(failures.get(name));
+    }
+
+    void forgetFailure(String name) {
+        failures.remove(name);
     }
 
     /** Returns the names of the groups that have data here, whether they run or not. */
@@ -76,6 +106,7 @@ public final class HostedGroups {
             requireStopped(name, "the group " + name + " runs already");
             RunningGroup group = start.start();
             groups.put(name, group);
+            failures.remove(name);
             balancer.postpone();
             var unused = group.stopped().whenComplete((done, failure) -> {
                 if (failure != null && groups.values().stream().allMatch(RunningGroup::isStopping)) {
@@ -135,6 +166,7 @@ public final class HostedGroups {
             requireStopped(name, "the group " + name + " runs: close it first");
             groups.remove(name);
             host.delete(name);
+            failures.remove(name);
         } finally {
             release(name);
         }

@@ -30,9 +30,13 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.recovery.Copy;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
+import io.raftlite.node.storage.ShellWord;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse.Condition;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -50,7 +54,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -180,6 +186,7 @@ public final class ManagedGroups implements LocalGroups {
             start(name, requireNonNull(known.get(name)).file, Map.of(), birth.read(), Optional.empty());
         } catch (IOException | RuntimeException failure) {
             var unused = retries.failed(name, failure);
+            groups.failed(name, failure);
             throw failure;
         }
     }
@@ -253,6 +260,7 @@ public final class ManagedGroups implements LocalGroups {
                     fixedOnDisk.add(name);
                 }
             } catch (IOException | RuntimeException failure) {
+                groups.failed(name, failure);
                 logCannotStart(name, failure);
             }
         }
@@ -260,7 +268,13 @@ public final class ManagedGroups implements LocalGroups {
     }
 
     private void logCannotStart(String name, Throwable failure) {
-        logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, failure.getMessage());
+        logger.error("{} [GROUP] cannot start the group {}: {}", config.name(), name, reason(failure));
+    }
+
+    private String reason(Throwable failure) {
+        return DamagedDataException.in(failure)
+                .map(damage -> damage.with("run: raft-client members repair " + ShellWord.of(config.name())))
+                .orElse(String.valueOf(failure.getMessage()));
     }
 
     private Path directory(String group) {
@@ -505,7 +519,12 @@ public final class ManagedGroups implements LocalGroups {
     @Override
     public void create(GroupEntry group, Birth birth, boolean mayFound) throws IOException {
         opener.open(group.name(), () -> {
-            create(group, birth);
+            try {
+                create(group, birth);
+            } catch (IOException | RuntimeException failure) {
+                groups.failed(group.name(), failure);
+                throw new IOException(reason(failure), failure);
+            }
             permitFounding(group.name(), mayFound);
         });
     }
@@ -516,8 +535,11 @@ public final class ManagedGroups implements LocalGroups {
         var unused = kind(group.kind());
         // An earlier attempt may have failed after it had created the identity.
         Optional<Birth> earlier = config.inMemory() ? Optional.empty() : DataDirectory.birth(directory);
-        if (groups.find(group.name()).isPresent()
-                || (earlier.isPresent() && !GroupFile.read(directory).equals(Optional.of(file)))) {
+        boolean hasOtherFile = earlier.isPresent() && !GroupFile.read(directory).equals(Optional.of(file));
+        if (hasOtherFile && earlier.get().cluster().equals(group.members().cluster())) {
+            throw new DamagedDataException(wrongGroupFile(group.name()));
+        }
+        if (hasOtherFile || groups.find(group.name()).isPresent()) {
             throw new IOException("this node has another group with that name; delete one of them");
         }
         Optional<Offer> offer = Optional.ofNullable(offers.remove(group.id()));
@@ -534,6 +556,37 @@ public final class ManagedGroups implements LocalGroups {
         logger.info("{} [GROUP] has started the group {} kind={}", config.name(), group.name(), group.kind());
     }
 
+    private String wrongGroupFile(String name) {
+        return "the file 'group' in " + directory(name) + " is damaged or missing";
+    }
+
+    /** The file {@code group} has no checksum. But the identity has one, and its cluster id shows which group of the catalog this is. */
+    Optional<Condition> damageOfGroupFile(String name) {
+        Known copy = known.get(name);
+        return catalog.state()
+                .group(name)
+                .filter(group ->
+                        copy != null && copy.cluster.equals(group.members().cluster()))
+                .filter(group ->
+                        !group.id().equals(copy.file.id()) || !group.kind().equals(copy.file.kind()))
+                .map(group -> Condition.of(ConditionCode.DATA_DAMAGED, wrongGroupFile(name), true));
+    }
+
+    /** Moves the data of a group to the trash if a condition holds, and returns whether it does. The group is then started empty. */
+    boolean moveAside(String group, BooleanSupplier condition) throws IOException {
+        AtomicBoolean isMoved = new AtomicBoolean();
+        opener.exclusively(group, () -> {
+            if (condition.getAsBoolean()) {
+                closeHalted(group);
+                moveToTrash(group);
+                isMoved.set(true);
+                logger.info("{} [GROUP] has moved its damaged copy of the group {} aside", config.name(), group);
+            }
+        });
+        wake();
+        return isMoved.get();
+    }
+
     @Override
     public void delete(String group) throws IOException {
         opener.exclusively(group, () -> discard(group));
@@ -541,16 +594,22 @@ public final class ManagedGroups implements LocalGroups {
 
     private void discard(String group) throws IOException {
         lateFailures.remove(group);
+        groups.forgetFailure(group);
         if (has(group) || (!config.inMemory() && GroupFile.exists(directory(group)))) {
-            try {
-                groups.discard(group);
-            } catch (NodeException failure) {
-                throw new IOException(failure.getMessage(), failure);
-            }
-            known.remove(group);
-            retries.deleted(group);
+            moveToTrash(group);
             logger.info("{} [GROUP] has deleted its data of the group {}", config.name(), group);
         }
+    }
+
+    private void moveToTrash(String group) throws IOException {
+        try {
+            groups.discard(group);
+        } catch (NodeException failure) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+        known.remove(group);
+        fixedOnDisk.remove(group);
+        retries.deleted(group);
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.http.RequestPath;
+import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.ResponseWriter;
 import io.raftlite.node.http.Route;
@@ -57,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -68,6 +70,7 @@ public final class MultiGroupRoutes implements ResponseContext {
                     + " it with raft-node --groups, or give RaftGroups.builder a kind";
 
     private static final String LEFTOVERS = "/api/v1/leftovers/";
+    private static final String DAMAGED = "/api/v1/damaged/";
     private static final String TRASH = "/api/v1/trash/";
     private static final String SEVERAL = "there are several groups on this port";
 
@@ -78,6 +81,7 @@ public final class MultiGroupRoutes implements ResponseContext {
     private final GroupLocator locator;
     private final ClusterSurvey survey;
     private final GroupReadiness inventory;
+    private final DamagedCopies copies;
     private final NodeHost host;
     private final AccessDeniedLog refusals;
     /** Collects one scrape at a time, because no budget counts its memory until it is complete. */
@@ -91,7 +95,9 @@ public final class MultiGroupRoutes implements ResponseContext {
             Optional<GroupRestorer> restorer,
             GroupLocator locator,
             ClusterSurvey survey,
-            GroupReadiness inventory) {
+            GroupReadiness inventory,
+            DamagedCopies copies) {
+        this.copies = copies;
         this.host = host;
         this.scrapes = new SerialExecutor(host.background());
         this.locator = locator;
@@ -126,6 +132,7 @@ public final class MultiGroupRoutes implements ResponseContext {
                         Parameter.ALL,
                         Parameter.SKIP_LEADERLESS),
                 new Route(Permission.ADMIN, "DELETE", LEFTOVERS + "{group}", this::deleteLeftover),
+                new Route(Permission.ADMIN, "DELETE", DAMAGED + "{group}", this::moveAside),
                 new Route(Permission.ADMIN, "DELETE", TRASH + "{group}", this::purge)));
         routes.addAll(DrainRoutes.of(host.drain(), host.background()));
         restorer.ifPresent(own -> routes.add(own.route(this)));
@@ -143,6 +150,7 @@ public final class MultiGroupRoutes implements ResponseContext {
             } else if (isOfCatalog
                     || paths.contains(exchange.getRelativePath())
                     || exchange.getRelativePath().startsWith(LEFTOVERS)
+                    || exchange.getRelativePath().startsWith(DAMAGED)
                     || exchange.getRelativePath().startsWith(TRASH)) {
                 api.handleRequest(exchange);
             } else {
@@ -197,7 +205,7 @@ public final class MultiGroupRoutes implements ResponseContext {
             ResponseWriter.send(exchange, Problem.NO_GROUP.response(GroupLocator.notStarted(group), this));
         } else {
             exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
-                var unused = locator.missing(group, this)
+                var unused = locator.missing(group, !Requester.of(exchange).isUnauthenticated(), this)
                         .thenAcceptAsync(
                                 refusal -> RequestForwarder.toGroup(exchange, locator.otherHosts(group), refusal),
                                 exchange.getIoThread());
@@ -316,9 +324,18 @@ public final class MultiGroupRoutes implements ResponseContext {
     }
 
     private CompletableFuture<ApiResponse> deleteLeftover(ApiRequest request) {
+        return delete(request, inventory::deleteLeftover);
+    }
+
+    private CompletableFuture<ApiResponse> moveAside(ApiRequest request) {
+        return delete(request, copies::moveAside);
+    }
+
+    /** @param action moves the copy of a group to the trash, and returns whether there was one */
+    private CompletableFuture<ApiResponse> delete(ApiRequest request, Predicate<String> action) {
         String name = request.lastOfPath();
         Addresses.requireGroup(name);
-        return CompletableFuture.supplyAsync(() -> inventory.deleteLeftover(name), host.background())
+        return CompletableFuture.supplyAsync(() -> action.test(name), host.background())
                 .thenApply(
                         isDeleted -> new JsonBuilder().put("deleted", isDeleted).response())
                 .exceptionally(failure -> Problem.response(failure, this));

@@ -52,6 +52,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     private boolean hasLog;
     private volatile boolean isPermitted;
     private volatile boolean isListedAtAll;
+    private volatile boolean isRefused;
     private volatile @Nullable Decision decision;
 
     EngineBootstrap(
@@ -87,6 +88,9 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         if (decision != member().decision()) {
             decision = member().decision();
         }
+        if (isRefused != member().isRefused(status)) {
+            isRefused = !isRefused;
+        }
         if (!hasLog && status.logId() != 0) {
             hasLog = true;
             host.hasLog(config);
@@ -100,6 +104,11 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     /** Returns the decision after the last step. */
     public Decision decision() {
         return Objects.requireNonNull(decision);
+    }
+
+    /** See {@link MemberBootstrap#isRefused}. */
+    public boolean isRefused() {
+        return isRefused;
     }
 
     public boolean isPermitted() {
@@ -189,8 +198,9 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
                 "restart this node" + (config.restoredCluster().isPresent() ? " on an empty directory" : "")
                         + " while that one runs, and it joins";
             case WIPED ->
-                "remove it, and start it with --join and an empty --data, or recover the cluster with the members that"
-                        + " have the data; " + giveUp;
+                "run: raft-client members repair " + birth.self()
+                        + "; if a majority has lost its data, recover the cluster with the members that" + " have it; "
+                        + giveUp;
             case BACKUP_ELSEWHERE -> "start every founder with the same --restore and an empty --data";
             default ->
                 config.restoredCluster().isPresent()
@@ -211,8 +221,8 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     private String afterOutdatedBackup(String port) {
-        return "the backup in --restore is outdated. To make it a member again: raft-client -e " + port
-                + " members remove " + birth.self() + "; then start it with --join " + port + " and an empty --data."
+        return "the backup in --restore is outdated. To make it a member again, start it with --join " + port
+                + " and an empty --data, and run: " + repairAt(port) + "."
                 + " If the cluster has lost its majority, use raft-client recover instead";
     }
 
@@ -221,11 +231,13 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
         String kept = !hasDirectory ? "" : ", and keeps what it has taken in " + config.data();
         String emptyData = !hasDirectory ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
-        String remove =
-                "raft-client -e " + port + (isWholeNode ? "" : " --group " + group) + " members remove " + birth.self();
         return "this node has founded a second " + (isWholeNode ? "cluster" : "group " + group)
                 + " beside the real one. It serves nothing more" + kept
-                + ". To make it a member again: " + remove + "; then start it with --join " + port + emptyData
-                + (group.equals(Catalog.NAME) ? "; then add it to its groups, as 'raft-client doctor' says" : "");
+                + ". To make it a member again, start it with --join " + port + emptyData + ", and run: "
+                + repairAt(port);
+    }
+
+    private String repairAt(String port) {
+        return "raft-client -e " + port + " members repair " + birth.self();
     }
 }

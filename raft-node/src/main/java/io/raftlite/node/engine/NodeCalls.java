@@ -3,6 +3,7 @@ package io.raftlite.node.engine;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
+import io.raftlite.RepairStep;
 import io.raftlite.Status;
 import io.raftlite.common.Timer;
 import io.raftlite.http.ByteBudget;
@@ -285,7 +286,15 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
         long leaderlessNanos = engine.leaderlessNanos();
         return leaderlessNanos == 0
                 || (leaderlessNanos < ELECTION_TIMEOUTS * electionTimeout.toNanos()
+                        && !engine.bootstrap().isRefused()
                         && !engine.bootstrap().decision().marksWiped());
+    }
+
+    @Override
+    public CompletableFuture<Applied> repair(RepairStep step) {
+        return engine.isDiskFull() && engine.status().isLeader()
+                ? CompletableFuture.failedFuture(OutOfResourceErrors.DISK)
+                : engine.call((replica, result) -> replica.repair(step, result));
     }
 
     /** Sets what each change of members waits for at the leader. Its failure refuses the change. */

@@ -46,6 +46,13 @@ record HealthVerdict(String health, int tolerates, String text) {
             Consumer<String> ask = member -> {
                 try {
                     reports.put(URI.create(member), node.peers().statusText(member));
+                } catch (PeerApiClient.RefusedException refused) {
+                    // The problem document says why a node has not opened the group.
+                    if (refused.isOfNode()) {
+                        reports.put(URI.create(member), refused.body());
+                    } else {
+                        failures.put(URI.create(member), refused);
+                    }
                 } catch (IOException failure) {
                     failures.put(URI.create(member), failure);
                 }

@@ -6,6 +6,7 @@ import static io.raftlite.protocol.ConditionCode.BOOTSTRAP_BLOCKED;
 import static io.raftlite.protocol.ConditionCode.CATCHING_UP;
 import static io.raftlite.protocol.ConditionCode.COMMIT_STALLED;
 import static io.raftlite.protocol.ConditionCode.DATA_CHECK_FAILING;
+import static io.raftlite.protocol.ConditionCode.DATA_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.DISK_FULL;
 import static io.raftlite.protocol.ConditionCode.DISK_STALLED;
 import static io.raftlite.protocol.ConditionCode.FOUNDER_MISSING;
@@ -16,6 +17,7 @@ import static io.raftlite.protocol.ConditionCode.NO_THREADS;
 import static io.raftlite.protocol.ConditionCode.PROTOCOL_STALLED;
 import static io.raftlite.protocol.ConditionCode.RECOVERED_ELSEWHERE;
 import static io.raftlite.protocol.ConditionCode.RECOVERY_HELD;
+import static io.raftlite.protocol.ConditionCode.REFUSED;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_FAILING;
 import static io.raftlite.protocol.ConditionCode.STEPPED_ASIDE;
@@ -28,6 +30,7 @@ import io.raftlite.RaftException;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.Decision;
+import io.raftlite.bootstrap.Reason;
 import io.raftlite.driver.FileChecks;
 import io.raftlite.node.backup.BackupSchedule;
 import io.raftlite.node.engine.Engine;
@@ -35,6 +38,7 @@ import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.host.GroupChecks;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
@@ -59,6 +63,9 @@ import org.jspecify.annotations.Nullable;
 public final class MemberConditions implements GroupChecks.Group {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Condition REFUSAL =
+            Condition.of(REFUSED, "the other members refuse it, because its data is lost or old", true);
 
     private final NodeHost host;
     private final String group;
@@ -98,6 +105,7 @@ public final class MemberConditions implements GroupChecks.Group {
     /** Returns all conditions, the worst first; reads the disk. */
     public List<Condition> all() {
         List<Condition> all = ofService();
+        damageThatHalted().ifPresent(damage -> all.add(0, damage));
         addBootstrap(all, engine.bootstrap().decision());
         host.recovery().applier().held(group).ifPresent(decision -> addBootstrap(all, decision));
         if (all.stream().noneMatch(condition -> condition.is(DISK_FULL)) && lacksSpace()) {
@@ -116,9 +124,24 @@ public final class MemberConditions implements GroupChecks.Group {
         return all;
     }
 
+    private Optional<Condition> damageThatHalted() {
+        return lifecycle
+                .cause()
+                .flatMap(DamagedDataException::in)
+                .map(damage -> Condition.of(DATA_DAMAGED, damage.fault(), true));
+    }
+
+    /** Returns the condition for which this member needs a repair, if any. Does not block. */
+    public Optional<Condition> needsRepair() {
+        return damageThatHalted()
+                .or(() -> files.logDamage().map(damage -> Condition.of(LOG_DAMAGED, damage, false)))
+                .or(() -> Optional.of(REFUSAL)
+                        .filter(refusal -> engine.bootstrap().isRefused()));
+    }
+
     /** These say why the member has no leader, which is what makes it unready. */
     private static void addBootstrap(List<Condition> all, Decision decision) {
-        if (!decision.reason().needsOperator()) {
+        if (!decision.reason().needsOperator() || decision.reason() == Reason.WIPED) {
             return;
         }
         ConditionCode kind =
@@ -165,6 +188,9 @@ public final class MemberConditions implements GroupChecks.Group {
         }
         if (Math.max(host.workers().starvedNanos(), host.background().starvedNanos()) >= timeoutNanos) {
             found.add(Condition.of(NO_THREADS, "its process can start no more threads", true));
+        }
+        if (engine.bootstrap().isRefused()) {
+            found.add(REFUSAL);
         }
         if (engine.monitor().published().leader().isNone()) {
             found.add(Condition.of(NO_LEADER, "the node has no leader", true));

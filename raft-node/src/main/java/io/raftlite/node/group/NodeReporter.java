@@ -79,6 +79,7 @@ record NodeReporter(
                 config.settings().zone(),
                 cluster(),
                 raft.logId(),
+                OptionalLong.of(engine.member().incarnation()),
                 raft.configuration().recoveries(),
                 /* time= */ Optional.of(Instant.now()),
                 electionTimeout().toMillis(),
@@ -223,6 +224,11 @@ record NodeReporter(
     @Override
     public boolean isDiskFull() {
         return detail(conditions(), ConditionCode.DISK_FULL).isPresent();
+    }
+
+    @Override
+    public boolean isRefused() {
+        return engine.bootstrap().isRefused();
     }
 
     @Override

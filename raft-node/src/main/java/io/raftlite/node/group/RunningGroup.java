@@ -51,6 +51,7 @@ import io.raftlite.node.metrics.NodeMetrics;
 import io.raftlite.node.recovery.RecoverableGroup;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.node.threads.SerialTask;
@@ -583,7 +584,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     /** Halts the node because its data is wrong, and makes all later starts with it fail. */
     private void haltForWrongData(String reason) {
         directory.ifPresent(data -> data.condemn(reason));
-        haltWith(new IllegalStateException(reason));
+        haltWith(new IllegalStateException(reason, DamagedDataException.withRemedy(reason)));
     }
 
     public Shutdown.Group parts() {

@@ -39,7 +39,7 @@ public record Requester(Optional<AccessRights> known, BooleanSupplier isStillVal
     }
 
     /** Returns the sender of a request. One that no filter has identified has no permissions, also without tokens. */
-    static Requester of(HttpServerExchange exchange) {
+    public static Requester of(HttpServerExchange exchange) {
         Requester attached = exchange.getAttachment(KEY);
         return attached == null ? UNAUTHENTICATED : attached;
     }

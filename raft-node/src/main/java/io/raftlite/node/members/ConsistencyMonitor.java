@@ -148,8 +148,8 @@ public final class ConsistencyMonitor {
                     index);
         } else {
             halt.accept("its data differs from that of most members since index " + index
-                    + " at the latest; keep the directory, and replace this member: "
-                    + new MemberAdvice(node.status().self(), node.url()).replace());
+                    + " at the latest; unless its group was created at run time, move its directory aside, and start it again; then run: "
+                    + new MemberAdvice(node.status().self(), node.url()).repair());
         }
     }
 }

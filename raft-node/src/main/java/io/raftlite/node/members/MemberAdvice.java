@@ -20,8 +20,9 @@ record MemberAdvice(NodeId id, URI url) {
                 : "was removed from the group " + group() + "; to add it again: " + add;
     }
 
-    String replace() {
-        return members(isWholeNode() ? "" : group()) + " replace " + id + " NEW-ID NEW-URL";
+    /** It leaves the sound groups alone, so it needs no name of a group. */
+    String repair() {
+        return members("") + " repair " + id;
     }
 
     /** A node cannot host groups without being a member of their catalog. */

@@ -70,6 +70,10 @@ public final class PeerApiClient implements AutoCloseable {
             return status;
         }
 
+        public String body() {
+            return body;
+        }
+
         /** Returns the detail of a problem document, or the whole text of any other response. */
         public String detail() {
             return field("detail").orElse(body.strip());

@@ -3,6 +3,7 @@ package io.raftlite.node.state;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.common.SerialExecutor;
+import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
@@ -91,11 +92,14 @@ public final class NodeDatabase {
             logger.info("{} [STATE] opened the database index={}", name, state.commitIndex());
         } catch (IOException | RuntimeException failure) {
             closeNow();
-            throw new IOException(
-                    failure instanceof IllegalStateException
-                            ? failure.getMessage()
-                            : "cannot open the database in " + directory.current() + ": " + failure,
-                    failure);
+            String fault = failure instanceof IllegalStateException
+                    ? String.valueOf(failure.getMessage())
+                    : "cannot open the database in " + directory.current() + ": " + failure
+                            + " (if the cause is in the program, fix that instead)";
+            // A database has words of its own for damage. Its copy is only moved aside, and only if an operator agrees.
+            throw DiskBudget.isFullDisk(failure)
+                    ? new IOException(fault, failure)
+                    : new DamagedDataException(fault, failure);
         }
     }
 

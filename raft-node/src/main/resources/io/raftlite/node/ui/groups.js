@@ -36,9 +36,9 @@ function showFigures({nodes, groups}) {
 
 function fillNode(item, node) {
   const [name, state, load, disk] = item.children;
-  set(item, "class", node.up ? null : "bad");
+  set(item, "class", node.up && !node.needsRepair ? null : "bad");
   write(name, node.name);
-  write(state, !node.up ? "down" : node.drained ? "drained" : node.standby ? "standby" : "up");
+  write(state, node.needsRepair ? "needs a repair" : !node.up ? "down" : node.drained ? "drained" : node.standby ? "standby" : "up");
   write(load, `${plural(node.groups, "group")}, leads ${number(node.leads)}`);
   write(disk, typeof node.freeBytes === "number" ? `${size(node.bytes)} used, ${size(node.freeBytes)} free` : "");
 }

@@ -17,6 +17,9 @@ const SHAPES = {
   "moving out": "M0 4V-7M-4-3 0-7 4-3M-6 7H6",
   starting: "M-5 0h.1M0 0h.1M5 0h.1",
   halted: "M-3-6V6M3-6V6",
+  refused: "M-6 0A6 6 0 1 1 6 0A6 6 0 1 1-6 0ZM-4 4 4-4",
+  damaged: "M2-7-3-1 3 1-2 7",
+  failed: "M0-7V2M0 6v.1",
   down: "M-5-5 5 5M5-5-5 5"
 };
 
@@ -33,7 +36,7 @@ const statesAt = ({replicas, move}, id) => [
 
 /* Prefers this node, which has the token already. Another node is asked only if the group does not run here. */
 function linkTo(group) {
-  const running = cluster.nodes.filter(node => node.up && group.replicas.some(replica => replica.node === node.id && replica.state !== "starting"));
+  const running = cluster.nodes.filter(node => node.up && group.replicas.some(replica => replica.node === node.id && !["starting", "damaged", "failed"].includes(replica.state)));
   const isHere = running.some(node => node.id === cluster.self);
   const other = isHere ? undefined : running.find(node => isOther(node.url));
   return running.length === 0 ? null : `${other ? pageAt(other.url) : ""}groups/${encodeURIComponent(group.name)}/`;

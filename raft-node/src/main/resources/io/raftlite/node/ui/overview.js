@@ -1,9 +1,11 @@
 /* Judges the groups and the cluster from GET /api/v1/overview. */
 
-import {list, number, plural} from "./words.js";
+import {list, number, plural, quoted} from "./words.js";
 
 const CATALOG = "_catalog";
-const AWAY = ["down", "halted", "starting"];
+const REPAIRABLE = ["refused", "damaged"];
+const FAILED = ["down", "halted", "failed", ...REPAIRABLE];
+const AWAY = [...FAILED, "starting"];
 const NAMED = 3;
 
 const byName = new Intl.Collator("en", {numeric: true}).compare;
@@ -28,7 +30,7 @@ function condition({tolerates, replicas, move}, isZoneRisk) {
   if (!replicas.some(replica => replica.state === "leader")) return {rank: 1, level: "bad", text: "unavailable: no leader"};
   const spare = `tolerates ${failures(tolerates, "failure")}`;
   // The target of a move is expected to start and to catch up.
-  const isFaulty = ({node, state}) => (node === move?.to ? ["down", "halted"] : [...AWAY, "lagging"]).includes(state);
+  const isFaulty = ({node, state}) => (node === move?.to ? FAILED : [...AWAY, "lagging"]).includes(state);
   if (replicas.some(isFaulty)) return {rank: 2, level: "warn", text: `degraded, ${spare}`};
   if (isZoneRisk) return {rank: 3, level: "warn", text: "one zone can stop it"};
   return move ? {rank: 4, level: "good", text: `moving, ${spare}`} : {rank: 5, level: "good", text: spare};
@@ -44,6 +46,7 @@ export function judge(overview) {
       node.groups++;
       node.leads += replica.state === "leader" ? 1 : 0;
       node.bytes += group.bytes;
+      node.needsRepair ||= REPAIRABLE.includes(replica.state);
     }
     const zones = zonesTolerated(group, nodes);
     return {...group, zones, ...condition(group, hasZones && zones === 0 && group.tolerates > 0)};
@@ -57,9 +60,13 @@ export function judge(overview) {
 
 /* The cluster tolerates what its weakest group tolerates. */
 export function verdictOf({nodes, groups, hasZones}) {
-  const down = nodes.filter(node => !node.up);
+  const faulty = nodes.filter(node => node.needsRepair);
+  const down = nodes.filter(node => !node.up && !node.needsRepair);
   const lost = groups.filter(group => group.level === "bad");
-  const causes = down.length > 0 ? [`${some(down)} ${down.length === 1 ? "is" : "are"} down.`] : [];
+  const causes = [
+    ...down.length > 0 ? [`${some(down)} ${down.length === 1 ? "is" : "are"} down.`] : [],
+    ...faulty.length > 0 ? [`The data of ${some(faulty)} is lost, old or damaged.`] : []
+  ];
   const command = "raft-client doctor";
   if (groups.length === 0) {
     return {level: "wait", title: "No groups", text: "No node that responds has started a group."};
@@ -84,6 +91,6 @@ export function verdictOf({nodes, groups, hasZones}) {
     level: isWeak ? "warn" : "good",
     title: `${isDegraded ? "Degraded" : "Healthy"}, tolerates ${tolerated}`,
     text: ["Every group has a leader and a quorum.", ...causes, ...limit].join(" "),
-    command: isWeak ? command : undefined
+    command: faulty.length > 0 ? `raft-client members repair ${quoted(faulty[0].id)}` : isWeak ? command : undefined
   };
 }

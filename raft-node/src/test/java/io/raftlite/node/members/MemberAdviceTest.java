@@ -18,15 +18,14 @@ class MemberAdviceTest {
         assertThat(advice.afterRemoval())
                 .endsWith("raft-client --group orders members add D --url http://d:1/groups/orders")
                 .doesNotContain("stop");
-        assertThat(advice.replace()).isEqualTo("raft-client --group orders members replace D NEW-ID NEW-URL");
+        assertThat(advice.repair()).isEqualTo("raft-client members repair D");
     }
 
     @Test
-    void a_member_of_the_catalog_is_added_to_it_but_replaced_in_all_groups() {
+    void a_member_of_the_catalog_is_added_to_it() {
         MemberAdvice advice = at("/groups/_catalog");
 
         assertThat(advice.afterRemoval()).contains("stop it", "raft-client --group _catalog members add D");
-        assertThat(advice.replace()).isEqualTo("raft-client members replace D NEW-ID NEW-URL");
     }
 
     @Test

@@ -147,7 +147,9 @@ final class MemoryDisk implements Disk {
     void flip(String name, int offset, int bit) {
         Content content = names.get(name);
         content.written[offset] ^= (byte) (1 << bit);
-        content.synced[offset] ^= (byte) (1 << bit);
+        if (offset < content.synced.length) {
+            content.synced[offset] ^= (byte) (1 << bit);
+        }
     }
 
     @Override

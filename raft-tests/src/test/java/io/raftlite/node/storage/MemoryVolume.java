@@ -245,6 +245,36 @@ public final class MemoryVolume {
         }
     }
 
+    /** Flips a bit of a file in place, in the cache and on the disk. No fault applies. */
+    public void flip(Path file, int offset, int bit) {
+        find(file.getParent()).flip(name(file), offset, bit);
+    }
+
+    /** Returns a volume with the files of this one, as an image of the machine has them. No fault applies. */
+    public MemoryVolume copy(long seed, Consumer<Path> syncingOfCopy) {
+        MemoryVolume copy = new MemoryVolume(seed, syncingOfCopy);
+        copy(root, copy.root);
+        return copy;
+    }
+
+    private static void copy(MemoryDisk from, MemoryDisk to) {
+        try {
+            for (String name : from.list()) {
+                if (from.subdirectory(name) != null) {
+                    to.createDirectory(name);
+                    copy(from.subdirectory(name), to.subdirectory(name));
+                } else {
+                    Disk.File file = to.create(name);
+                    file.write(0, ByteBuffer.wrap(from.bytes(name)));
+                    file.fsync();
+                }
+            }
+            to.fsyncDirectory();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
     public void move(Path from, Path to) throws IOException {
         requireEmpty(to);
         change();

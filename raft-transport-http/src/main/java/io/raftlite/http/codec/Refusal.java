@@ -111,10 +111,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 "give every node release 1.2 first, and skip no release");
     }
 
-    /**
-     * Refuses a member with another incarnation than {@code bound}, the one in the configuration. Clients of release 1.2 search
-     * this hint, and that of {@link #lostEntries}, for "remove the member and add it again", so those words must stay.
-     */
+    /** Refuses a member with another incarnation than {@code bound}, the one in the configuration. */
     public static Refusal wiped(NodeId id, long bound, long other) {
         if (bound == Member.NO_DISK) {
             return lostEntries(id);
@@ -125,7 +122,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 "Member lost its data",
                 "member " + Quote.of(id.value()) + " has incarnation " + bound + ", but the node there now has " + other
                         + ": its data directory was wiped or replaced, so its votes and its log are lost",
-                "start it with its old data, or remove the member and add it again");
+                "start it with its old data, or " + repair(id));
     }
 
     /**
@@ -139,8 +136,14 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 "Member forgot entries",
                 "member " + Quote.of(id.value())
                         + " forgot entries that it had confirmed: it was started on an old copy"
-                        + " of its data, or its disk lost writes",
-                "remove the member and add it again, or replace it");
+                        + " of its data, its disk lost writes, or its repair has not ended",
+                repair(id));
+    }
+
+    /** Clients of release 1.2 search the hint for "remove the member and add it again", so those words must stay. */
+    private static String repair(NodeId id) {
+        return "run: raft-client members repair " + Quote.plain(id.value(), 255)
+                + " (before release 1.5: remove the member and add it again)";
     }
 
     /** Refuses an empty founder whose flags name the id that the cluster had before a recovery or a restore. */
@@ -151,7 +154,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 "Founder lost its data",
                 Quote.of(self.value()) + " has the data of a cluster with this name and another id, and knows "
                         + Quote.of(sender.value()) + " with another disk",
-                "remove the member, and start it with --join and an empty --data; without a majority, use raft-client"
+                "start it with --join and an empty --data, and use raft-client members repair; without a majority, use raft-client"
                         + " recover; for a new cluster, stop the old nodes, or give it another --cluster name");
     }
 

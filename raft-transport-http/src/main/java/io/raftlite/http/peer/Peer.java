@@ -127,11 +127,17 @@ public final class Peer implements KnownPeer, PeerListener {
         if (other.equals(destination)) {
             return;
         }
+        boolean isReadmitted =
+                other.incarnation() == WireHeaders.UNBOUND && destination.incarnation() != WireHeaders.UNBOUND;
         boolean hasMoved;
         synchronized (resolver) {
             destination = other;
             hasMoved = resolver.configured(other.address(), network.nanoTime());
             sender.update(new Destination(resolver.current(), other.incarnation()));
+        }
+        if (isReadmitted) {
+            health.forgetRefusals();
+            sender.endBackoff();
         }
         if (hasMoved) {
             health.moved(other.address());
@@ -219,10 +225,8 @@ public final class Peer implements KnownPeer, PeerListener {
         } else {
             attemptFailed(startedNanos, false);
         }
-        if (self.hasInitialConfiguration()) {
-            boolean hasLeader = headers.hasLeader().orElse(false);
-            report(Evidence.showsLog(headers.handshake()) ? Evidence.ofLog(true, hasLeader, false) : Evidence.EMPTY);
-        }
+        boolean hasLeader = headers.hasLeader().orElse(false);
+        report(Evidence.showsLog(headers.handshake()) ? Evidence.ofLog(true, hasLeader, false) : Evidence.EMPTY);
     }
 
     /** Reports what a request has shown of the peer's log, which matters only while this node has none. */

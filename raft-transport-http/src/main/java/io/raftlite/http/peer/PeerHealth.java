@@ -87,6 +87,13 @@ public final class PeerHealth {
         warnedNanos.clear();
     }
 
+    /** Forgets the refusals of a disk that is admitted now. */
+    synchronized void forgetRefusals() {
+        lastRefusal = null;
+        requestRefused = null;
+        warnedNanos.clear();
+    }
+
     /** Records that the peer was reached at another address than expected. */
     synchronized void found(URI at) {
         logInfo("{} found peer={} at another address url={} before={}", self, label(), at, url);

@@ -57,9 +57,9 @@ final class BaseSnapshotSelector {
         if (index.baseIndex() == 0) {
             return birth;
         }
-        throw new StorageException("the log begins at index " + (index.baseIndex() + 1)
+        throw new DamagedDataException("the log begins at index " + (index.baseIndex() + 1)
                 + ", but no intact snapshot reaches that index" + damage
-                + "; nothing was changed" + StorageException.REMEDY);
+                + "; nothing was changed");
     }
 
     private SnapshotMeta verify(EntryId last) throws IOException {

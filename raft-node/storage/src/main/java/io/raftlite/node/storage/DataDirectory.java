@@ -237,7 +237,7 @@ public final class DataDirectory implements AutoCloseable {
     private static void requireNotCondemned(Path directory) throws IOException {
         Path wrong = directory.resolve(WRONG);
         if (Files.exists(wrong)) {
-            throw new StorageException(
+            throw DamagedDataException.withRemedy(
                     Files.readString(wrong).strip() + "; to use the data all the same, delete " + wrong);
         }
     }
@@ -344,8 +344,7 @@ public final class DataDirectory implements AutoCloseable {
             wasUsed = wasUsed || holdsRecords(disk, segment);
         }
         if (wasUsed) {
-            throw new StorageException(
-                    "it has log files but no file 'identity', so its node has run and voted" + StorageException.REMEDY);
+            throw new DamagedDataException("it has log files but no file 'identity', so its node has run and voted");
         }
         return segments;
     }

@@ -38,7 +38,7 @@ public final class DiskStorage implements MemberStorage {
                 Birth birth = new Birth(cluster, cluster, self, initial);
                 return new DiskStorage(DataDirectory.open(directory, birth, self.value(), TAIL_BYTES));
             } catch (StorageException refused) {
-                throw new StorageException(StorageErrors.forDriver(String.valueOf(refused.getMessage())), refused);
+                throw new StorageException(StorageErrors.forDriver(refused), refused);
             }
         };
     }

@@ -348,17 +348,17 @@ public final class GroupsDirectory implements AutoCloseable {
     }
 
     private static StorageException lacksSharedLog() {
-        return new StorageException(
+        return new DamagedDataException(
                 "its node did not close this group, so its last writes may be only in the directory '"
                         + SHARED + "' of that node; put both back, as DATA/" + GROUPS + "/NAME and DATA/" + SHARED
-                        + ", and start the group there; if that directory is lost" + StorageException.REMEDY);
+                        + ", and start the group there, unless that directory is lost");
     }
 
     private static void requireNothingLost(Path sharedLog, long logId) throws StorageException {
         Path lost = sharedLog.resolve(LOST + logId);
         if (Files.exists(lost)) {
-            throw new StorageException("its node ran without it, and dropped the copies of its last writes, as " + lost
-                    + " records" + StorageException.REMEDY);
+            throw new DamagedDataException(
+                    "its node ran without it, and dropped the copies of its last writes, as " + lost + " records");
         }
     }
 

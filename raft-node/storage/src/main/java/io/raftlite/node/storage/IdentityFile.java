@@ -74,8 +74,7 @@ record IdentityFile(Birth birth, long incarnation, Optional<QuorumRecovery> reco
         });
         String format = values.getOrDefault("format", "");
         if (checksumAt < 0 || !checksum(text.substring(0, checksumAt)).equals(values.get("checksum"))) {
-            throw new StorageException(
-                    "the file 'identity' is damaged or was edited: its checksum is wrong" + StorageException.REMEDY);
+            throw new DamagedDataException("the file 'identity' is damaged or was edited: its checksum is wrong");
         }
         if (!format.equals(FORMAT) && !format.equals(RECOVERED_FORMAT)) {
             throw new StorageException("the directory has the format " + format + ", this program supports " + FORMAT

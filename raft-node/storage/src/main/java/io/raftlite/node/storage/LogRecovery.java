@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * nothing that was acknowledged, because an acknowledgement follows the fsync.
  */
 final class LogRecovery {
-    private static final String REMEDY = "; nothing was changed: check the disk" + StorageException.REMEDY;
+    private static final String UNCHANGED = "; nothing was changed: check the disk";
 
     private final Disk disk;
     private final IdentityFile identity;
@@ -186,7 +186,7 @@ final class LogRecovery {
         List<String> names =
                 disk.list().stream().filter(SegmentHeader::isFileName).toList();
         if (names.isEmpty()) {
-            throw new StorageException("the log files are missing" + REMEDY);
+            throw new DamagedDataException("the log files are missing" + UNCHANGED);
         }
         for (String name : names) {
             open(name);
@@ -206,13 +206,14 @@ final class LogRecovery {
             }
         }
         if (records == 0 && segments.get(0).header().number() > 1) {
-            throw new StorageException(segments.get(0).fileName() + " is corrupt at offset " + SegmentHeader.BYTES
-                    + ": term and vote are lost, because the log has no intact record" + REMEDY);
+            throw new DamagedDataException(segments.get(0).fileName() + " is corrupt at offset " + SegmentHeader.BYTES
+                    + ": term and vote are lost, because the log has no intact record" + UNCHANGED);
         }
         long first = segments.get(0).header().number();
         // A compaction keeps the last record with entries, so a log that has only votes has lost its earlier files.
         if (first > 1 && index.firstPosition() == Long.MAX_VALUE && !isShared(identity)) {
-            throw new StorageException("the log file " + SegmentHeader.fileName(first - 1) + " is missing" + REMEDY);
+            throw new DamagedDataException(
+                    "the log file " + SegmentHeader.fileName(first - 1) + " is missing" + UNCHANGED);
         }
     }
 
@@ -236,12 +237,12 @@ final class LogRecovery {
         SegmentHeader header = SegmentHeader.read(name, file);
         segments.add(new Segment(header, file, file.sizeBytes()));
         if (!name.equals(SegmentHeader.fileName(header.number())) || header.logId() != identity.incarnation()) {
-            throw new StorageException(name + " belongs to another log: it was copied or renamed" + REMEDY);
+            throw new DamagedDataException(name + " belongs to another log: it was copied or renamed" + UNCHANGED);
         }
         long expected = segments.get(0).header().number() + segments.size() - 1;
         if (header.number() != expected) {
-            throw new StorageException(
-                    "the log file " + SegmentHeader.fileName(expected) + " is missing before " + name + REMEDY);
+            throw new DamagedDataException(
+                    "the log file " + SegmentHeader.fileName(expected) + " is missing before " + name + UNCHANGED);
         }
     }
 
@@ -362,14 +363,14 @@ final class LogRecovery {
     /** Refuses a log that may have continued after {@code offset}: in a part of the file, or in a file, that is missing. */
     private void requireEnd(Segment last, int offset) throws IOException {
         if (last.header().hasNext(last.file())) {
-            throw new StorageException(
-                    "the log file " + SegmentHeader.fileName(last.header().number() + 1) + " is missing" + REMEDY);
+            throw new DamagedDataException(
+                    "the log file " + SegmentHeader.fileName(last.header().number() + 1) + " is missing" + UNCHANGED);
         }
         boolean showsEnd = torn.isEmpty() && last.sizeBytes() - offset >= WalFormat.HEADER_BYTES;
         long reservedBytes = reservedBytes(last);
         if (last.sizeBytes() < reservedBytes && !showsEnd) {
-            throw new StorageException(last.fileName() + " was cut short: it has " + last.sizeBytes() + " of "
-                    + reservedBytes + " bytes, and the rest may have had acknowledged writes" + REMEDY);
+            throw new DamagedDataException(last.fileName() + " was cut short: it has " + last.sizeBytes() + " of "
+                    + reservedBytes + " bytes, and the rest may have had acknowledged writes" + UNCHANGED);
         }
     }
 
@@ -417,8 +418,8 @@ final class LogRecovery {
     }
 
     private static StorageException corrupt(Segment segment, long offset) {
-        return new StorageException(segment.fileName() + " is corrupt at offset " + offset
-                + ": a record there is damaged, and later ones prove that it was durable" + REMEDY);
+        return new DamagedDataException(segment.fileName() + " is corrupt at offset " + offset
+                + ": a record there is damaged, and later ones prove that it was durable" + UNCHANGED);
     }
 
     private RecoveredState state(LogWriter writer, SnapshotMeta base, long tailBytes) throws IOException {

@@ -563,8 +563,8 @@ final class LogWriter implements AutoCloseable {
         ByteBuffer header = segment.file().read(offset, WalFormat.HEADER_BYTES);
         ByteBuffer record = segment.file().read(offset, WalFormat.sizeBytes(header, 0));
         if (!WalFormat.isRecord(record, 0, position)) {
-            throw new StorageException(segment.fileName() + " is corrupt at offset " + offset
-                    + ": a record was damaged after it was written; check the disk, then restore or replace this node");
+            throw new DamagedDataException(segment.fileName() + " is corrupt at offset " + offset
+                    + ": a record was damaged after it was written; check the disk");
         }
         return WalFormat.body(record, 0).entries();
     }

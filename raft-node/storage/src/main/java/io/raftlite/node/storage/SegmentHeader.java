@@ -65,16 +65,14 @@ record SegmentHeader(long number, long logId, long startPosition) {
 
     static SegmentHeader decode(String file, ByteBuffer in) throws StorageException {
         if (in.remaining() < BYTES || in.getLong(0) != MAGIC) {
-            throw new StorageException(
-                    file + " is not a log file: its first bytes are wrong at offset 0" + StorageException.REMEDY);
+            throw new DamagedDataException(file + " is not a log file: its first bytes are wrong at offset 0");
         }
-        if (in.getInt(8) != VERSION) {
+        if (in.getInt(8) != VERSION && !WalFormat.isIntactWith(in, CHECKED_BYTES, 8, VERSION)) {
             throw new StorageException(file + " has the format version " + in.getInt(8)
                     + ", this program supports only " + VERSION + "; start the newer version again");
         }
         if (in.getInt(CHECKED_BYTES) != WalFormat.crc(in, 0, CHECKED_BYTES)) {
-            throw new StorageException(
-                    file + " is corrupt at offset 0: its header fails its checksum" + StorageException.REMEDY);
+            throw new DamagedDataException(file + " is corrupt at offset 0: its header fails its checksum");
         }
         return new SegmentHeader(in.getLong(12), in.getLong(20), in.getLong(28));
     }

@@ -71,16 +71,21 @@ final class SnapshotFormat {
             if (fixed.getLong(0) != MAGIC) {
                 throw damaged(name, 0, "it does not begin with the header of a snapshot");
             }
-            if (fixed.getInt(8) != FORMAT) {
+            int metaLength = fixed.getInt(28);
+            int checked = FIXED_BYTES + metaLength;
+            boolean fits = metaLength >= 0 && metaLength <= MAX_META_BYTES;
+            if (fixed.getInt(8) != FORMAT
+                    && !(fits
+                            && checked + 4 <= file.sizeBytes()
+                            && WalFormat.isIntactWith(file.read(0, checked + 4), checked, 8, FORMAT))) {
                 throw new NewerFormatException(name + " has the format " + fixed.getInt(8)
                         + ", this program supports only " + FORMAT + "; start the newer version again");
             }
-            int metaLength = fixed.getInt(28);
-            if (metaLength < 0 || metaLength > MAX_META_BYTES) {
+            if (!fits) {
                 throw damaged(name, 28, "a length is invalid");
             }
-            ByteBuffer whole = file.read(0, FIXED_BYTES + metaLength + 4);
-            if (whole.getInt(FIXED_BYTES + metaLength) != WalFormat.crc(whole, 0, FIXED_BYTES + metaLength)) {
+            ByteBuffer whole = file.read(0, checked + 4);
+            if (whole.getInt(checked) != WalFormat.crc(whole, 0, checked)) {
                 throw damaged(name, 0, "its header fails its checksum");
             }
             SnapshotMeta snapshot = SnapshotMetaFormat.decode(whole.slice(FIXED_BYTES, metaLength));
@@ -118,7 +123,7 @@ final class SnapshotFormat {
     }
 
     private static StorageException damaged(String name, long offset, String what) {
-        return new StorageException(name + " is damaged at offset " + offset + ": " + what);
+        return new DamagedDataException(name + " is damaged at offset " + offset + ": " + what);
     }
 
     private static int crc(long number, ByteBuffer block) {

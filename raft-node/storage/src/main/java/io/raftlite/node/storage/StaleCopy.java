@@ -18,7 +18,8 @@ import java.util.function.ToLongFunction;
 final class StaleCopy {
     private static final String REASON =
             "it is a copy that replaced the data of a running node, and lacks writes that the node has"
-                    + " acknowledged; put the original back, or replace this member with a new one: raft-client members replace";
+                    + " acknowledged; put the original back, or move this directory aside, start the node, and run:"
+                    + " raft-client members repair ID";
 
     private StaleCopy() {}
 
@@ -70,7 +71,7 @@ final class StaleCopy {
     static void requireUnmarked(Path directory) throws IOException {
         Path mark = directory.resolve(DataDirectory.WRONG);
         if (Files.exists(mark) && Files.readString(mark).startsWith(REASON)) {
-            throw new StorageException(REASON);
+            throw DamagedDataException.withRemedy(REASON);
         }
     }
 }

@@ -18,16 +18,19 @@ final class StorageErrors {
             return new StorageException(
                     "the thread that opened the data directory " + directory + " was interrupted; try again", failure);
         }
-        return new StorageException(
-                "cannot use the data directory " + directory + ": " + reason(directory, failure), failure);
+        String prefix = "cannot use the data directory " + directory + ": ";
+        return failure instanceof DamagedDataException damage
+                ? damage.prefixed(prefix)
+                : new StorageException(prefix + reason(directory, failure), failure);
     }
 
     /** Rewords the refusal of a directory for a {@code ReplicaDriver}, which has no flags and no command line. */
-    static String forDriver(String refusal) {
-        return refusal.replace(
-                        StorageException.REMEDY,
-                        "; keep this directory; remove the member at the leader, start it with join() on an empty one,"
-                                + " and add it again")
+    static String forDriver(StorageException refusal) {
+        if (refusal instanceof DamagedDataException damage) {
+            return damage.with(
+                    "move the directory aside, start the member as usual, and call repair(…) for it at the leader");
+        }
+        return String.valueOf(refusal.getMessage())
                 .replace("--data, --id, --port or --advertise", "the directory, or the id of the member")
                 .replace("--peers or --cluster", "the list of founders or cluster(…)")
                 .replace(" with --data", " in DiskStorage.in(…)")
@@ -69,6 +72,9 @@ final class StorageErrors {
 
     /** Returns a sentence about a failed write or read that has halted a node. */
     static String halted(Path directory, IOException failure) {
+        if (failure instanceof DamagedDataException) {
+            return String.valueOf(failure.getMessage());
+        }
         return failure + "; "
                 + remedy(failure).orElse("check that " + directory + " is still there, and that its disk works")
                 + "; then start the node again: it checks its data first";

@@ -190,4 +190,13 @@ final class WalFormat {
             long truncateFrom,
             int count,
             ByteBuffer entries) {}
+
+    /**
+     * Returns whether a header would pass the checksum that follows it if it had the given version. Another version in such a
+     * header is damage: a newer program would have included its own version in the checksum.
+     */
+    static boolean isIntactWith(ByteBuffer header, int checkedBytes, int versionOffset, int version) {
+        ByteBuffer copy = ByteBuffer.allocate(checkedBytes).put(0, header, 0, checkedBytes);
+        return header.getInt(checkedBytes) == crc(copy.putInt(versionOffset, version), 0, checkedBytes);
+    }
 }

@@ -110,6 +110,8 @@ class BaseSnapshotSelectorTest {
         snapshot(60, 1);
         String name = SnapshotFormat.fileName(new EntryId(60, 1));
         disk.contents(name)[11] = 2;
+        // With the old checksum intact, the 2 would count as damage.
+        disk.contents(name)[12] ^= 1;
 
         for (long lastIndex : List.of(90L, 50L)) {
             assertThatThrownBy(() -> choose(log(1, lastIndex)))

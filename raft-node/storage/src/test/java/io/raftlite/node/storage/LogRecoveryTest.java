@@ -139,6 +139,9 @@ class LogRecoveryTest {
     void a_format_of_the_future_is_refused() throws IOException {
         writeRecords(1, true);
         disk.contents(FIRST)[11] = 2;
+        assertThatThrownBy(this::recover).as("with the checksum of version 1").isInstanceOf(DamagedDataException.class);
+        ByteBuffer header = ByteBuffer.wrap(disk.contents(FIRST));
+        header.putInt(36, WalFormat.crc(header, 0, 36));
 
         assertThatThrownBy(this::recover)
                 .hasMessageContaining("format version 2")

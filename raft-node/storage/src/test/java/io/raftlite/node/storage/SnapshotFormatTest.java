@@ -97,6 +97,10 @@ class SnapshotFormatTest {
     void a_format_of_the_future_is_refused_with_what_to_do() throws IOException {
         save(CONTENT);
         disk.contents(NAME)[11] = 2;
+        assertThatThrownBy(() -> SnapshotFiles.verify(disk, NAME))
+                .as("with the checksum of format 1")
+                .isInstanceOf(DamagedDataException.class);
+        disk.contents(NAME)[12] ^= 1;
 
         assertThatThrownBy(() -> SnapshotFiles.verify(disk, NAME))
                 .isInstanceOf(StorageException.class)

@@ -1,0 +1,256 @@
+package io.raftlite.client.admin;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.ClusterAdmin.Progress;
+import io.raftlite.client.Groups;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.Repair;
+import io.raftlite.client.Repair.Cause;
+import io.raftlite.client.doctor.RepairState;
+import io.raftlite.client.doctor.RepairState.Next;
+import io.raftlite.client.doctor.StatusReport;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.http.Deadline;
+import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/**
+ * Brings a member back in every group where the others refuse it, or its copy is damaged. Each round reads the {@link RepairState} of the
+ * groups that are not done, and takes one step in each:
+ *
+ * <pre>
+ *   bar ─► move a damaged copy aside ─► readmit ─► wait until it has caught up, and votes
+ * </pre>
+ *
+ * <p>A step names the index of the configuration that it follows from, so one that is late or repeated is refused. A node on an empty
+ * disk starts its run-time groups only after the catalog is repaired, so these join later rounds.
+ */
+public final class NodeRepair {
+
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
+
+    private final AdminRequests cluster;
+    private final Consumer<Progress> progress;
+    private final RepairSurvey survey;
+
+    /** The groups in which the member has needed a repair, each with its first cause. */
+    private final SortedMap<String, Cause> causes = new TreeMap<>();
+
+    /** The groups whose damaged copy only an operator can move aside, because the node opens them only when it starts. */
+    private final Set<String> manual = new HashSet<>();
+
+    /** Why the last step in a group has failed. */
+    private final Map<String, String> failures = new HashMap<>();
+
+    private final SortedMap<String, RepairState> states = new TreeMap<>();
+
+    public NodeRepair(MemberChanges changes, String member) {
+        if (changes.index().isPresent()) {
+            throw new IllegalStateException("onlyAt() does not work with repair(), which makes several changes");
+        }
+        this.cluster = changes.cluster();
+        this.progress = changes.transfers();
+        this.survey = new RepairSurvey(cluster, MemberChanges.requireId(member));
+    }
+
+    /** Returns what a repair would do; throws if it can do nothing. */
+    public Repair plan() throws InterruptedException {
+        // A node that has just started may not have been refused yet, or not have found its damage.
+        Deadline undecided = Deadline.in(cluster.timeout());
+        readAll();
+        while (causes.isEmpty() && has(Next.OBSERVE, Next.NOT_OPENED) && !undecided.isOver()) {
+            pause();
+            read(open());
+        }
+        if (has(Next.OLD_RELEASE) || !hasWork()) {
+            throw refusals().first("; nothing was done").orElseGet(refusals()::sound);
+        }
+        return result();
+    }
+
+    /** @param wait how long it may take until the next group is done */
+    public Repair execute(Duration wait, Consumer<String> notes) throws InterruptedException {
+        var unused = plan();
+        Set<String> reported = new HashSet<>();
+        Deadline deadline = Deadline.in(wait);
+        Deadline undecided = Deadline.in(cluster.timeout());
+        while (!has(Next.OLD_RELEASE)) {
+            if (hasWork()) {
+                undecided = Deadline.in(cluster.timeout());
+                takeSteps();
+            }
+            if (reportDone(reported, notes)) {
+                deadline = Deadline.in(wait);
+            }
+            if (hasWork() && deadline.isOver()) {
+                throw refusals().timeout(wait, failures);
+            }
+            // A node that seems down, or a group without a quorum, may only be busy.
+            if (hasWork() || (!open().isEmpty() && !undecided.isOver())) {
+                pause();
+                read(open());
+                continue;
+            }
+            // A group that seemed sound may have been refused since.
+            readAll();
+            if (!hasWork()) {
+                break;
+            }
+        }
+        var unusedDone = reportDone(reported, notes);
+        refusals().first("").ifPresent(refusal -> {
+            throw refusal;
+        });
+        return result();
+    }
+
+    private void readAll() {
+        states.clear();
+        record(survey.all());
+        causes.keySet().retainAll(states.keySet());
+    }
+
+    private void read(Collection<String> groups) {
+        SortedMap<String, RepairState> now = survey.of(groups);
+        states.keySet().removeAll(groups);
+        record(now);
+    }
+
+    private void record(SortedMap<String, RepairState> now) {
+        states.putAll(now);
+        now.forEach((group, state) -> {
+            // A member that is down may be joining for any reason.
+            if (state.next() != Next.DOWN) {
+                state.cause().ifPresent(cause -> causes.putIfAbsent(group, cause));
+            }
+        });
+        if (causes.containsKey(Groups.CATALOG)) {
+            now.forEach((group, state) -> {
+                if (state.next() == Next.NOT_OPENED && survey.isRunTime(group)) {
+                    causes.putIfAbsent(group, Cause.MISSING);
+                }
+            });
+        }
+    }
+
+    private boolean has(Next one, Next... others) {
+        Set<Next> kinds = EnumSet.of(one, others);
+        return states.values().stream().anyMatch(state -> kinds.contains(state.next()));
+    }
+
+    /** Returns the groups whose state may still change by itself, or by a step. */
+    private List<String> open() {
+        return states.keySet().stream()
+                .filter(group -> states.get(group).next() != Next.NOTHING && !manual.contains(group))
+                .toList();
+    }
+
+    private boolean hasWork() {
+        return open().stream().anyMatch(group -> {
+            Next next = states.get(group).next();
+            return STEPS.contains(next) || next == Next.WAIT || (next == Next.OBSERVE && causes.containsKey(group));
+        });
+    }
+
+    /** Returns whether more groups are done than at the last call. */
+    private boolean reportDone(Set<String> reported, Consumer<String> notes) {
+        List<String> done = causes.keySet().stream()
+                .filter(group -> states.containsKey(group) && states.get(group).next() == Next.NOTHING)
+                .filter(reported::add)
+                .toList();
+        String count = reported.size() + " of " + DisplayText.count(causes.size(), "group");
+        if (!done.isEmpty() && causes.size() > 1) {
+            notes.accept(survey.name() + " is back" + DisplayText.inGroups(done) + " (" + count + ")");
+        }
+        progress.accept(
+                new Progress(survey.name() + (causes.size() > 1 ? " is back in " + count : " catches up"), 0, 0));
+        return !done.isEmpty();
+    }
+
+    private void takeSteps() {
+        List<String> due = open().stream()
+                .filter(group -> STEPS.contains(states.get(group).next()))
+                .toList();
+        // The node needs the catalog to know which groups it has, so that comes first.
+        boolean awaitsCatalog = due.contains(Groups.CATALOG);
+        Map<String, String> codes =
+                RepairSurvey.inBatches(awaitsCatalog ? List.of(Groups.CATALOG) : due, this::takeStep);
+        codes.forEach((group, code) -> {
+            if (states.get(group).next() == Next.MOVE_ASIDE && code.equals("invalid-change")) {
+                manual.add(group);
+            }
+        });
+    }
+
+    /** Returns the code of the step's failure, or an empty one. The next round finds out what has happened. */
+    private CompletableFuture<String> takeStep(String group) {
+        RepairState state = states.get(group);
+        StatusReport leader = state.leader().orElseThrow();
+        URI node = state.member().url();
+        if (state.next() == Next.MOVE_ASIDE && Endpoint.groupPath(node).isEmpty()) {
+            return CompletableFuture.completedFuture("invalid-change");
+        }
+        CompletableFuture<?> response =
+                switch (state.next()) {
+                    case TRANSFER ->
+                        cluster.send(leader.url(), ClientRequest.post("/api/v1/transfer", new JsonObject()));
+                    case MOVE_ASIDE ->
+                        cluster.send(
+                                Endpoint.withoutGroup(node),
+                                ClientRequest.delete("/api/v1/damaged/" + Endpoint.groupName(node)));
+                    default -> cluster.send(leader.url(), change(state, leader));
+                };
+        return response.handle((done, failure) -> failure == null ? "" : failed(group, failure));
+    }
+
+    private static ClientRequest change(RepairState state, StatusReport leader) {
+        JsonObject change = Json.of("change", state.next() == Next.BAR ? "bar" : "readmit");
+        change.addProperty("id", state.member().id());
+        change.addProperty("index", leader.response().configurationIndex());
+        // The leader hears a member whose files are damaged, and for a moment one that was just wiped.
+        change.addProperty("force", true);
+        return ClientRequest.post(MemberChanges.PATH, change);
+    }
+
+    private String failed(String group, Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof RaftClientException error) || RepairRefusals.isFinal(error)) {
+            throw new CompletionException(cause);
+        }
+        synchronized (failures) {
+            failures.put(group, String.valueOf(error.getMessage()));
+        }
+        return error.code();
+    }
+
+    private void pause() throws InterruptedException {
+        cluster.requireOpen();
+        Thread.sleep(PAUSE.toMillis());
+    }
+
+    private RepairRefusals refusals() {
+        return new RepairRefusals(survey.name(), states, manual, causes.keySet());
+    }
+
+    private Repair result() {
+        int tolerates =
+                states.values().stream().mapToInt(RepairState::tolerates).min().orElse(0);
+        return new Repair(survey.name(), causes, states.size() - causes.size(), tolerates);
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftlite.client.admin;
+
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.doctor.MemberAdvice;
+import io.raftlite.client.doctor.RepairState;
+import io.raftlite.client.doctor.RepairState.Next;
+import io.raftlite.client.text.Advice;
+import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * Says why a repair cannot go on, and what to do.
+ *
+ * @param manual the groups whose damaged copy the node cannot move aside
+ * @param needed the groups in which the member has needed a repair
+ */
+record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<String> manual, Set<String> needed) {
+
+    private static final String REPEAT = ", and repeat this command";
+
+    /** Returns whether a step would fail in the same way in every round. */
+    static boolean isFinal(RaftClientException error) {
+        return Set.of("unauthorized", "forbidden", "closed").contains(error.code());
+    }
+
+    /** Returns the worst reason why a group is not repaired. */
+    Optional<RaftClientException> first(String suffix) {
+        return Stream.of(
+                        Next.OLD_RELEASE, Next.DOWN, Next.NO_QUORUM, Next.MOVE_ASIDE, Next.OPEN_FAILED, Next.NOT_OPENED)
+                .filter(next -> !groups(next).isEmpty())
+                .findFirst()
+                .map(next -> refusal(next, groups(next), suffix));
+    }
+
+    private List<String> groups(Next next) {
+        return states.keySet().stream()
+                .filter(group ->
+                        states.get(group).next() == next && (next != Next.MOVE_ASIDE || manual.contains(group)))
+                .toList();
+    }
+
+    private RaftClientException refusal(Next next, List<String> groups, String suffix) {
+        RepairState state = states.get(groups.get(0));
+        String where = DisplayText.inGroups(groups);
+        return switch (next) {
+            case OLD_RELEASE ->
+                new Refused(
+                        name + " cannot be repaired" + where + ", because " + state.detail() + suffix,
+                        "unsupported",
+                        Advice.of("upgrade that node", REPEAT, "; or, in each of these groups, ", oldProcedure(state)));
+            case DOWN ->
+                new Unavailable(
+                        name + " does not respond as this member" + where + ": " + state.detail() + suffix,
+                        "unreachable",
+                        "start it with its usual flags, or with --join; if it does not start, move its directory aside first. Then repeat this command");
+            case NO_QUORUM ->
+                new Unavailable(
+                        "without " + name + ", the other voters are no majority" + where + suffix,
+                        "no-quorum",
+                        Advice.of(
+                                "start the members that are down",
+                                REPEAT,
+                                "; if their data is lost too: ",
+                                MemberAdvice.recover(List.of(state.detail().split(",")))));
+            case MOVE_ASIDE ->
+                new Refused(
+                        "the others have barred " + name + where
+                                + ", but it cannot move that damaged copy aside while it runs",
+                        "restart-needed",
+                        "stop it, move " + directory(state) + ", start it with its usual flags" + REPEAT);
+            case OPEN_FAILED ->
+                new Refused(
+                        name + " has failed to open its copy" + where + ", and not because of damage: " + state.detail()
+                                + suffix,
+                        "open-failed",
+                        "fix that cause, and restart it");
+            default ->
+                new Refused(
+                        name + " has not opened its copy" + where + suffix,
+                        "no-group",
+                        Advice.of(
+                                "wait until it has",
+                                REPEAT,
+                                "; its log says why. If it runs release 1.4, and its copy is damaged, ",
+                                oldProcedure(state)));
+        };
+    }
+
+    private static String directory(RepairState state) {
+        String group = Endpoint.groupName(state.member().url());
+        return group.isEmpty() ? "its data directory aside" : "groups/" + group + " out of its data directory";
+    }
+
+    private static Advice oldProcedure(RepairState state) {
+        MemberAdvice change = new MemberAdvice(Endpoint.groupName(state.member().url()));
+        String id = state.member().id();
+        return Advice.of(
+                "remove it and add it again: ",
+                change.remove(id),
+                ", then ",
+                change.add(id, Endpoint.withoutGroup(state.member().url()).toString()));
+    }
+
+    RaftClientException sound() {
+        return new Refused(
+                name + " needs no repair: nobody refuses it, and it has found no damage; nothing was done",
+                "invalid-change",
+                Advice.of("see what is wrong: ", Advice.EXAMINE));
+    }
+
+    RaftClientException timeout(Duration wait, Map<String, String> failures) {
+        List<String> open = needed.stream()
+                .filter(group -> states.containsKey(group) && states.get(group).next() != Next.NOTHING)
+                .toList();
+        String reason = open.stream()
+                .map(group -> states.get(group).detail().isEmpty()
+                        ? failures.getOrDefault(group, "")
+                        : states.get(group).detail())
+                .filter(detail -> !detail.isEmpty())
+                .findFirst()
+                .map(detail -> ": " + detail)
+                .orElse("");
+        return new Refused(
+                name + " is not back" + DisplayText.inGroups(open) + " after " + Durations.format(wait) + reason,
+                "not-caught-up",
+                Advice.of("repeat this command to continue, or see what is wrong: ", Advice.EXAMINE));
+    }
+}

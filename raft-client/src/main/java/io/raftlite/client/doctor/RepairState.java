@@ -1,0 +1,167 @@
+package io.raftlite.client.doctor;
+
+import io.raftlite.client.Members.Member;
+import io.raftlite.client.NodeStatus;
+import io.raftlite.client.Repair.Cause;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.StatusResponse.Condition;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * How far the repair of a member in one group has come. It follows from the status of the nodes alone, so a repair needs no memory, and
+ * can be repeated after any step.
+ *
+ * @param cause why the member needs a repair; empty if it is sound, or if that is not known yet
+ * @param detail says why nothing can be done, or what is awaited; without a quorum, the ids of the missing voters, with commas
+ * @param leader the status of the leader, if it responds
+ */
+public record RepairState(
+        Member member, Optional<Cause> cause, Next next, String detail, Optional<StatusReport> leader, int tolerates) {
+
+    /** What a repair does next. */
+    public enum Next {
+        NOTHING,
+        /** The member is not ready, and may yet turn out to be refused. */
+        OBSERVE,
+        /** An election, a change of members, or the member's catch-up is in progress. */
+        WAIT,
+        TRANSFER,
+        BAR,
+        MOVE_ASIDE,
+        READMIT,
+        /** The member's node runs without this group. */
+        NOT_OPENED,
+        OPEN_FAILED,
+        DOWN,
+        NO_QUORUM,
+        OLD_RELEASE
+    }
+
+    /** Returns the state of the member with this id, name or address; empty if there is none. */
+    public static Optional<RepairState> of(Survey survey, String wanted) {
+        GroupState group = survey.state();
+        if (group.members().isEmpty()) {
+            // No node with a log responds.
+            Member unknown = new Member(
+                    wanted,
+                    wanted,
+                    survey.status().nodes().get(0).url(),
+                    "voter",
+                    false,
+                    false,
+                    "",
+                    false,
+                    OptionalLong.empty());
+            return Optional.of(new RepairState(unknown, Optional.empty(), Next.NO_QUORUM, wanted, Optional.empty(), 0));
+        }
+        return MemberLists.find(survey.status().nodes(), wanted, NodeStatus::id, node -> NodeStatuses.ofNode(node)
+                        .name())
+                .or(() -> survey.status().nodes().stream()
+                        .filter(node ->
+                                NodeStatuses.ofNode(node).url().toString().equals(wanted))
+                        .findFirst())
+                .flatMap(node -> group.members().stream()
+                        .filter(member -> member.id().equals(node.id()))
+                        .findFirst()
+                        .map(member -> new Subject(group, node, member).state()));
+    }
+
+    /** The member in its group. */
+    private record Subject(GroupState group, NodeStatus node, Member member) {
+
+        RepairState state() {
+            Optional<Condition> failure = group.openFailure(node).filter(cause -> cause.is(ConditionCode.OPEN_FAILED));
+            if (failure.isPresent()) {
+                return state(Next.OPEN_FAILED, failure.get().detail());
+            }
+            MemberState own = group.of(node);
+            if (own == MemberState.DOWN || own == MemberState.FOREIGN || own == MemberState.LEFT_BEHIND) {
+                return state(Next.DOWN, node.problem());
+            }
+            if (own == MemberState.HALTED && !isDamaged()) {
+                return state(Next.DOWN, "it has halted");
+            }
+            boolean seemsSound = cause().isEmpty() && own != MemberState.NOT_OPENED;
+            if (seemsSound && (isReady() || group.status().leader().isPresent() || hasQuorumOfOthers())) {
+                return state(isReady() ? Next.NOTHING : Next.OBSERVE, "it is not ready");
+            }
+            if (!hasQuorumOfOthers()) {
+                return state(Next.NO_QUORUM, String.join(",", group.missingVoters(node)));
+            }
+            if (own == MemberState.NOT_OPENED && !isDamaged()) {
+                return state(Next.NOT_OPENED, "");
+            }
+            return leader().map(this::step).orElseGet(() -> state(Next.WAIT, "no leader responds"));
+        }
+
+        private boolean hasQuorumOfOthers() {
+            return 2 * group.missingVoters(node).size()
+                    < group.members().stream().filter(Member::isVoter).count();
+        }
+
+        private RepairState step(StatusReport leader) {
+            boolean isBarred = group.recorded(node).filter(MemberInfo::isBarred).isPresent();
+            if (!isDamaged() && !isBarred && !group.hasLostData(node)) {
+                return state(Next.WAIT, member.waitsFor());
+            }
+            if (isBeforeRelease15(leader)) {
+                return state(
+                        Next.OLD_RELEASE,
+                        "the leader " + leader.ofNode().name() + " runs release "
+                                + leader.status().version());
+            }
+            // At a plain node, the operator moves the directory aside.
+            boolean movesAside = isDamaged() && !NodeStatuses.ofNode(node).url().equals(node.url());
+            if (movesAside && group.has(node, Subject::isBeforeRelease15)) {
+                return state(Next.OLD_RELEASE, "it runs release " + node.version());
+            }
+            if (!leader.response().hasSettledMembers()) {
+                return state(Next.WAIT, "a change of members is in progress");
+            }
+            if (leader.id().equals(member.id())) {
+                return state(Next.TRANSFER, "");
+            }
+            return state(!isBarred ? Next.BAR : isDamaged() ? Next.MOVE_ASIDE : Next.READMIT, "");
+        }
+
+        private static boolean isBeforeRelease15(StatusReport node) {
+            return node.response().memberIncarnation().isEmpty();
+        }
+
+        private Optional<Cause> cause() {
+            if (isDamaged()) {
+                return Optional.of(Cause.DAMAGED);
+            }
+            if (member.kind().equals("joining")
+                    || group.recorded(node).filter(MemberInfo::isBarred).isPresent()) {
+                return Optional.of(Cause.UNFINISHED);
+            }
+            return group.hasLostData(node) ? Optional.of(Cause.REFUSED) : Optional.empty();
+        }
+
+        private boolean isDamaged() {
+            return group.damage(node).isPresent();
+        }
+
+        /** A member whose status is out of reach counts as ready if the leader hears it. */
+        private boolean isReady() {
+            boolean isSettled = leader().map(leader -> leader.response().hasSettledMembers())
+                    .orElse(true);
+            return isSettled
+                    && group.report(node)
+                            .map(own -> own.response().unready().isEmpty() && node.voter() == member.isVoter())
+                            .orElse(member.reachable());
+        }
+
+        private Optional<StatusReport> leader() {
+            return group.status().leader().flatMap(group::report);
+        }
+
+        private RepairState state(Next next, String detail) {
+            return new RepairState(
+                    member, cause(), next, detail, leader(), group.status().tolerates());
+        }
+    }
+}

@@ -1,0 +1,271 @@
+package io.raftlite.sim;
+
+import static io.raftlite.sim.LifecycleSettings.SECOND;
+
+import io.raftlite.Configuration;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.storage.MemoryVolume;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Wipes, damages and rolls back the disks of a cluster at rest, while clients write and nodes crash. Its operator knows only the shipped
+ * {@code members repair}, and does what its errors and those of a node say. That must restore every group that has an intact quorum.
+ */
+final class LifecycleRepairs {
+
+    enum Harm {
+        WIPED_DISK,
+        FLIPPED_BIT,
+        FLIPPED_BIT_UNDER_A_RUNNING_NODE,
+        CUT_FILE,
+        OLD_DISK
+    }
+
+    private static final long TIMEOUT_NANOS = 180 * SECOND;
+    private static final Duration WAIT = Duration.ofSeconds(40);
+    private static final Pattern REFUSED_DIRECTORY =
+            Pattern.compile("data directory (/data[^: ]*)|(/data/groups/[^/ ]+)");
+    private static final Pattern DIRECTORY_IN_HINT = Pattern.compile("groups/\\S+");
+
+    private final LifecycleRun run;
+    private final LifecycleChecker checker;
+    private final LifecycleWorkload workload;
+    private final Lots random;
+    private final boolean isUsed;
+
+    /** The members of each group before the disaster. */
+    private final Map<GroupHistory, Configuration> before = new LinkedHashMap<>();
+
+    private final List<LifecycleHost> victims = new ArrayList<>();
+    private boolean isActive;
+
+    LifecycleRepairs(LifecycleRun run, LifecycleWorkload workload, Lots random) {
+        this.run = run;
+        this.checker = run.checker();
+        this.workload = workload;
+        this.random = random;
+        this.isUsed = random.happens(0.5);
+    }
+
+    /** Starts an operator who repairs nodes during the other operations and faults, whether they need it or not. */
+    void start() {
+        if (isUsed && random.happens(0.3)) {
+            repairLater();
+        }
+    }
+
+    private void repairLater() {
+        run.eventQueue().in(random.between(0, 20 * SECOND), () -> {
+            if (run.hasFaults() && checker.root() != null && !run.recovery().isRecovering()) {
+                repair(
+                        run.operator().victim(),
+                        () -> !run.hasFaults() || run.recovery().isRecovering() || random.happens(0.2));
+            }
+            if (run.hasFaults()) {
+                repairLater();
+            }
+        });
+    }
+
+    /** Runs the command once, and returns its failure; null if it has none. Blocks. */
+    RaftClientException repair(NodeId node, BooleanSupplier isInterrupted) {
+        RaftClientException[] failure = {null};
+        checker.voters().repairs(node);
+        boolean isDone = run.operatorMachine().execute("repair " + node, isInterrupted, admin -> {
+            try {
+                admin.repair(node.value(), WAIT, step -> run.note(() -> step));
+            } catch (RaftClientException refusal) {
+                failure[0] = refusal;
+                throw refusal;
+            }
+        });
+        run.count(isDone ? "operation REPAIR" : "repair " + failure[0].code());
+        return failure[0];
+    }
+
+    /** Runs the disasters of this seed on a cluster at rest. Blocks. */
+    void execute(LifecycleDoctor doctor) {
+        before.clear();
+        run.operator().liveGroups().forEach(group -> before.put(group, group.committed));
+        // A second log, or a fixed group that a member does not start, needs more than a repair.
+        boolean isOrdinary = before.keySet().stream()
+                .noneMatch(group -> doctor.isBeyondRepair(group) || group.logs.size() > 1 || group.hasUnrecordedLoss);
+        if (!isUsed || !isOrdinary || checker.root().committed.voters().size() < 3) {
+            return;
+        }
+        isActive = true;
+        keepWriting();
+        for (long left = random.between(1, 2);
+                left > 0 && before.keySet().stream().allMatch(this::hasIntactQuorum);
+                left--) {
+            victims.clear();
+            strike();
+            restore(doctor);
+        }
+        isActive = false;
+    }
+
+    private void keepWriting() {
+        List<GroupCopy> copies = workload.runningCopies();
+        if (isActive && !copies.isEmpty()) {
+            var unused = workload.write(random.oneOf(copies), false);
+        }
+        if (isActive) {
+            run.eventQueue().in(random.between(0, 3 * SECOND), this::keepWriting);
+        }
+    }
+
+    private void strike() {
+        List<NodeId> intact = new ArrayList<>(checker.nodes());
+        victims.forEach(victim -> intact.remove(victim.id()));
+        LifecycleHost host = run.host(random.oneOf(intact));
+        Harm harm = random.oneOf(List.of(Harm.values()));
+        MemoryVolume image = harm == Harm.OLD_DISK ? host.volume().copy(random.next(), file -> {}) : null;
+        // These writes are what an old copy lacks.
+        workload.runningCopies().stream().filter(copy -> copy.host == host).forEach(copy -> {
+            var unused = workload.write(copy, false);
+        });
+        run.threads().sleep(random.between(0, 10 * SECOND));
+        victims.add(host);
+        run.count("harm " + harm);
+        switch (harm) {
+            case WIPED_DISK -> host.wipe(random.between(0, 2 * SECOND));
+            case FLIPPED_BIT, FLIPPED_BIT_UNDER_A_RUNNING_NODE -> host.flipBit(harm == Harm.FLIPPED_BIT);
+            case CUT_FILE -> host.damage();
+            case OLD_DISK -> host.rollBack(image);
+        }
+        if (harm == Harm.WIPED_DISK) {
+            joinIfUsualFlagsFail(host);
+        }
+    }
+
+    /** The only founder would bootstrap a second cluster, and one with {@code --restore} halts. Their messages say to use {@code --join}. */
+    private void joinIfUsualFlagsFail(LifecycleHost host) {
+        if (host.contact() == null
+                && (run.settings().founders() == 1 || run.initialBackup().isPresent())) {
+            host.install(run.operator().anyNodeBut(host.id()), 0);
+        }
+    }
+
+    private void restore(LifecycleDoctor doctor) {
+        long deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
+        long faultsLeft = random.between(0, 3);
+        // Damage that no check has found yet shows at the next start.
+        for (boolean isRestarted = false; ; ) {
+            run.threads().sleep(random.between(SECOND, 4 * SECOND));
+            if (!hasIntactQuorum(checker.root()) && checker.root().name.equals(Catalog.NAME)) {
+                break;
+            }
+            String difference = difference(doctor);
+            if (difference.isEmpty() && isRestarted) {
+                break;
+            }
+            if (difference.isEmpty() && victims.stream().allMatch(victim -> victim.program() != null)) {
+                isRestarted = true;
+                victims.forEach(victim -> victim.crash(0));
+                deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
+                continue;
+            }
+            if (run.eventQueue().now() > deadlineNanos) {
+                boolean isExcused = before.keySet().stream().anyMatch(group -> group.hasUnnoticedOldCopy);
+                SafetyChecker.require(
+                        run.excuse(LifecycleExcuse.OLD_COPY_UNNOTICED, isExcused),
+                        "a repair does not restore a member: " + difference);
+                return;
+            }
+            boolean hasFault = faultsLeft-- > 0;
+            if (hasFault) {
+                injectSoon();
+                deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
+            }
+            for (LifecycleHost victim : List.copyOf(victims)) {
+                followAdvice(victim, hasFault && random.happens(0.5));
+            }
+        }
+        boolean isComplete = before.keySet().stream().allMatch(this::hasIntactQuorum);
+        run.excuse(LifecycleExcuse.NO_INTACT_QUORUM, !isComplete);
+        run.count(LifecycleSituation.DISKS_REPAIRED, isComplete);
+        run.count(LifecycleSituation.TWO_DISKS_REPAIRED, isComplete && victims.size() > 1);
+    }
+
+    /** Hits the repair at any of its steps. */
+    private void injectSoon() {
+        if (victims.size() == 1
+                && random.happens(checker.root().committed.voters().size() > 3 ? 0.6 : 0.1)) {
+            victims.add(victims.get(0));
+            run.eventQueue().in(0, () -> {
+                strike();
+                victims.remove(0);
+            });
+            return;
+        }
+        GroupHistory group = random.oneOf(List.copyOf(before.keySet()));
+        run.eventQueue()
+                .in(
+                        random.between(0, random.oneOf(List.of(SECOND / 20, SECOND, 4 * SECOND))),
+                        () -> group.copies.stream()
+                                .filter(copy -> copy.runs() && (copy.status.isLeader() || random.happens(0.2)))
+                                .findFirst()
+                                .ifPresent(copy -> copy.host.crash(random.between(0, 3 * SECOND))));
+    }
+
+    private void followAdvice(LifecycleHost host, boolean mayBeInterrupted) {
+        Matcher refused = REFUSED_DIRECTORY.matcher(host.damageThatRefusesStart());
+        if (refused.find()) {
+            moveAside(host, Path.of(refused.group(refused.group(1) == null ? 2 : 1)));
+            return;
+        }
+        RaftClientException failure = repair(host.id(), () -> mayBeInterrupted && random.happens(0.3));
+        if (failure != null && failure.code().equals("restart-needed")) {
+            Matcher group = DIRECTORY_IN_HINT.matcher(failure.hint());
+            moveAside(host, group.find() ? MemoryVolume.DATA.resolve(group.group()) : MemoryVolume.DATA);
+        }
+    }
+
+    private void moveAside(LifecycleHost host, Path directory) {
+        run.count(LifecycleSituation.DIRECTORY_MOVED_ASIDE, true);
+        host.moveAside(directory);
+        if (directory.equals(MemoryVolume.DATA) || directory.endsWith(Catalog.NAME)) {
+            joinIfUsualFlagsFail(host);
+        }
+    }
+
+    /** Returns whether the voters of a group whose disks were not hit are a majority. */
+    private boolean hasIntactQuorum(GroupHistory group) {
+        List<NodeId> voters = before.get(group).voters();
+        long intact = voters.stream()
+                .filter(voter -> !victims.contains(run.host(voter)))
+                .count();
+        return 2 * intact > voters.size();
+    }
+
+    /** Returns what differs from the cluster before the disaster; empty if nothing. */
+    private String difference(LifecycleDoctor doctor) {
+        for (Map.Entry<GroupHistory, Configuration> entry : before.entrySet()) {
+            GroupHistory group = entry.getKey();
+            for (Member member : entry.getValue().members()) {
+                Member now = group.committed.member(member.id()).orElse(null);
+                checker.require(now != null, group, "a member leaves its group during a repair", member.id());
+                if (hasIntactQuorum(group) && (now == null || now.kind() != member.kind())) {
+                    return member.id() + " has not got its place back in " + group + ": " + group.committed;
+                }
+            }
+            String difference = hasIntactQuorum(group) ? doctor.difference(group) : "";
+            if (!difference.isEmpty()) {
+                return difference;
+            }
+        }
+        return "";
+    }
+}
