@@ -429,7 +429,6 @@ final class Follower extends Role {
      */
     @Override
     public void on(InstallSnapshot offer) {
-        NodeId from = offer.envelope().from();
         if (!acceptLeader(offer.envelope())) {
             return;
         }
@@ -454,7 +453,10 @@ final class Follower extends Role {
 
     private void fetch(InstallSnapshot offer) {
         SnapshotMeta snapshot = offer.snapshot();
-        if (snapshot.configurationIndex() > server.configurations().latest().index()) {
+        ConfigurationHistory.At latest = server.configurations().latest();
+        // Our log may have diverged, so a lower index does not show that we know the configuration.
+        if (snapshot.configurationIndex() > latest.index()
+                || !snapshot.configuration().equals(latest.configuration())) {
             if (leaderCommit == 0) {
                 // KnownCommit needs the leader's commit index. The next heartbeat has it, and the offer is repeated
                 // with that.

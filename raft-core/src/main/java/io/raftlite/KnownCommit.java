@@ -49,7 +49,7 @@ final class KnownCommit {
         index = Math.max(index, leaderCommit);
     }
 
-    /** Records the commit index of a leader that offers a snapshot with a newer configuration. */
+    /** Records the commit index of a leader that offers a snapshot with another configuration. */
     void offered(long leaderCommit) {
         offeredIndex = leaderCommit;
     }

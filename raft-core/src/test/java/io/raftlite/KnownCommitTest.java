@@ -78,6 +78,25 @@ class KnownCommitTest {
     }
 
     @Test
+    void a_snapshot_counts_also_if_it_replaces_an_uncommitted_configuration_of_the_same_index() {
+        Configuration joint =
+                Configuration.ofVoters(List.of(A, B, C)).enterJoint(Configuration.ofVoters(List.of(A, B)));
+        copy.receive(
+                new AppendRequest(copy.from(C), 1, new EntryId(1, 1), List.of(TestServer.entry(2, 1, joint)), 1, 0));
+        copy.persistAll();
+        SnapshotMeta snapshot = new SnapshotMeta(new EntryId(5, 2), 0, 2, ONLY_A);
+
+        copy.receive(new Heartbeat(copy.from(B), 3, LEADER_COMMIT, 0));
+        copy.receive(new InstallSnapshot(copy.from(B), 3, snapshot, 3, 0));
+        copy.raft.snapshotReceived(B, 3, snapshot);
+        copy.endIteration();
+        copy.persistAll();
+
+        assertThat(copy.status().configuration()).isEqualTo(ONLY_A);
+        assertThat(leadsLater(copy)).isFalse();
+    }
+
+    @Test
     void only_a_candidate_with_the_committed_entries_gets_a_vote() {
         replay(LEADER_COMMIT);
         copy.advance(Duration.ofSeconds(1));
