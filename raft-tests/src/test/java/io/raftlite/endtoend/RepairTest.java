@@ -64,7 +64,8 @@ class RepairTest {
             for (boolean isLeader : List.of(true, false)) {
                 String name = strike(harm, isLeader);
 
-                cluster.await("advice for " + harm, () -> doctor().contains("raft-client members repair " + cluster.url(name)));
+                cluster.await("advice for " + harm, () -> doctor().contains(
+                                "raft-client members repair " + cluster.url(name)));
                 RunningProcess repair = cluster.client("members", "repair", name, "--yes");
 
                 assertThat(repair.lines())

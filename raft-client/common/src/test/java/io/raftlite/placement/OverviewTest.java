@@ -92,6 +92,19 @@ class OverviewTest {
     }
 
     @Test
+    void a_copy_with_a_fault_is_not_starting_and_does_not_count() {
+        Group orders = overview(
+                        "{id: A, faults: [{group: orders, code: data-damaged}]}",
+                        "{id: B, faults: [{group: orders, code: open-failed}]}",
+                        "{id: C, groups: [{name: orders, role: follower}], faults: [{group: orders, code: refused}]}")
+                .groups()
+                .get(0);
+
+        assertThat(orders.replicas()).extracting(Replica::state).containsExactly("damaged", "failed", "refused");
+        assertThat(orders.tolerates()).isEqualTo(-2);
+    }
+
+    @Test
     void a_fixed_group_of_release_1_2_is_listed_but_a_deleted_group_is_not() {
         OverviewResponse cluster = overview(
                 "{id: A, groups: [{name: deleted}, {name: fixed, role: leader, members: [{id: A}, {id: B}]}]}",

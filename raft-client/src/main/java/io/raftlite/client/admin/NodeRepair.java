@@ -22,9 +22,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -44,6 +47,7 @@ public final class NodeRepair {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
+    private static final Set<Next> BLOCKED = EnumSet.of(Next.NO_QUORUM, Next.DOWN, Next.OPEN_FAILED);
 
     private final AdminRequests cluster;
     private final Consumer<Progress> progress;
@@ -71,20 +75,27 @@ public final class NodeRepair {
 
     /** Returns what a repair would do; throws if it can do nothing. */
     public Repair plan() throws InterruptedException {
-        // A node that has just started may not have been refused yet, or not have found its damage.
         Deadline undecided = Deadline.in(cluster.timeout());
         readAll();
-        while (causes.isEmpty() && has(Next.OBSERVE, Next.NOT_OPENED) && !undecided.isOver()) {
+        while (isUndecided() && !undecided.isOver()) {
             pause();
             read(open());
         }
-        if (has(Next.OLD_RELEASE) || !hasWork()) {
+        // A recovery takes a running node for lost only while its catalog is empty.
+        boolean needsRecovery = causes.get(Groups.CATALOG) == Cause.REFUSED && has(Next.NO_QUORUM);
+        if (has(Next.OLD_RELEASE) || needsRecovery || !hasWork()) {
             throw refusals().first("; nothing was done").orElseGet(refusals()::sound);
         }
         return result();
     }
 
-    /** @param wait how long it may take until the next group is done */
+    /** A node that has just started may not have been refused yet, or not have found its damage. Another may be restarting. */
+    private boolean isUndecided() {
+        return (causes.isEmpty() && has(Next.OBSERVE, Next.NOT_OPENED))
+                || states.values().stream().anyMatch(RepairState::awaitsOthers);
+    }
+
+    /** Repairs the member; {@code wait} is how long it may take until the next group is done. */
     public Repair execute(Duration wait, Consumer<String> notes) throws InterruptedException {
         var unused = plan();
         Set<String> reported = new HashSet<>();
@@ -149,6 +160,10 @@ public final class NodeRepair {
         }
     }
 
+    private RepairState state(String group) {
+        return Objects.requireNonNull(states.get(group), group);
+    }
+
     private boolean has(Next one, Next... others) {
         Set<Next> kinds = EnumSet.of(one, others);
         return states.values().stream().anyMatch(state -> kinds.contains(state.next()));
@@ -157,13 +172,13 @@ public final class NodeRepair {
     /** Returns the groups whose state may still change by itself, or by a step. */
     private List<String> open() {
         return states.keySet().stream()
-                .filter(group -> states.get(group).next() != Next.NOTHING && !manual.contains(group))
+                .filter(group -> state(group).next() != Next.NOTHING && !manual.contains(group))
                 .toList();
     }
 
     private boolean hasWork() {
         return open().stream().anyMatch(group -> {
-            Next next = states.get(group).next();
+            Next next = state(group).next();
             return STEPS.contains(next) || next == Next.WAIT || (next == Next.OBSERVE && causes.containsKey(group));
         });
     }
@@ -171,7 +186,7 @@ public final class NodeRepair {
     /** Returns whether more groups are done than at the last call. */
     private boolean reportDone(Set<String> reported, Consumer<String> notes) {
         List<String> done = causes.keySet().stream()
-                .filter(group -> states.containsKey(group) && states.get(group).next() == Next.NOTHING)
+                .filter(group -> states.containsKey(group) && state(group).next() == Next.NOTHING)
                 .filter(reported::add)
                 .toList();
         String count = reported.size() + " of " + DisplayText.count(causes.size(), "group");
@@ -185,14 +200,14 @@ public final class NodeRepair {
 
     private void takeSteps() {
         List<String> due = open().stream()
-                .filter(group -> STEPS.contains(states.get(group).next()))
+                .filter(group -> STEPS.contains(state(group).next()))
                 .toList();
         // The node needs the catalog to know which groups it has, so that comes first.
         boolean awaitsCatalog = due.contains(Groups.CATALOG);
         Map<String, String> codes =
                 RepairSurvey.inBatches(awaitsCatalog ? List.of(Groups.CATALOG) : due, this::takeStep);
         codes.forEach((group, code) -> {
-            if (states.get(group).next() == Next.MOVE_ASIDE && code.equals("invalid-change")) {
+            if (state(group).next() == Next.MOVE_ASIDE && code.equals("invalid-change")) {
                 manual.add(group);
             }
         });
@@ -200,7 +215,7 @@ public final class NodeRepair {
 
     /** Returns the code of the step's failure, or an empty one. The next round finds out what has happened. */
     private CompletableFuture<String> takeStep(String group) {
-        RepairState state = states.get(group);
+        RepairState state = state(group);
         StatusReport leader = state.leader().orElseThrow();
         URI node = state.member().url();
         if (state.next() == Next.MOVE_ASIDE && Endpoint.groupPath(node).isEmpty()) {
@@ -251,6 +266,11 @@ public final class NodeRepair {
     private Repair result() {
         int tolerates =
                 states.values().stream().mapToInt(RepairState::tolerates).min().orElse(0);
-        return new Repair(survey.name(), causes, states.size() - causes.size(), tolerates);
+        SortedSet<String> blocked = new TreeSet<>(states.keySet());
+        blocked.removeIf(group -> !BLOCKED.contains(state(group).next()));
+        SortedMap<String, Cause> repaired = new TreeMap<>(causes);
+        repaired.keySet().removeAll(blocked);
+        return new Repair(
+                survey.name(), repaired, blocked, states.size() - repaired.size() - blocked.size(), tolerates);
     }
 }

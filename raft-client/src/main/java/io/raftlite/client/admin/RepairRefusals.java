@@ -10,9 +10,11 @@ import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
+import io.raftlite.protocol.MemberInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -42,15 +44,18 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
                 .map(next -> refusal(next, groups(next), suffix));
     }
 
+    private RepairState state(String group) {
+        return Objects.requireNonNull(states.get(group), group);
+    }
+
     private List<String> groups(Next next) {
         return states.keySet().stream()
-                .filter(group ->
-                        states.get(group).next() == next && (next != Next.MOVE_ASIDE || manual.contains(group)))
+                .filter(group -> state(group).next() == next && (next != Next.MOVE_ASIDE || manual.contains(group)))
                 .toList();
     }
 
     private RaftClientException refusal(Next next, List<String> groups, String suffix) {
-        RepairState state = states.get(groups.get(0));
+        RepairState state = state(groups.get(0));
         String where = DisplayText.inGroups(groups);
         return switch (next) {
             case OLD_RELEASE ->
@@ -67,11 +72,7 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
                 new Unavailable(
                         "without " + name + ", the other voters are no majority" + where + suffix,
                         "no-quorum",
-                        Advice.of(
-                                "start the members that are down",
-                                REPEAT,
-                                "; if their data is lost too: ",
-                                MemberAdvice.recover(List.of(state.detail().split(",")))));
+                        toQuorum(state));
             case MOVE_ASIDE ->
                 new Refused(
                         "the others have barred " + name + where
@@ -91,9 +92,35 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
                         Advice.of(
                                 "wait until it has",
                                 REPEAT,
-                                "; its log says why. If it runs release 1.4, and its copy is damaged, ",
+                                "; its log says why. If its disk was wiped, repair it in all groups at once. If it runs release 1.4, and its copy is damaged, ",
                                 oldProcedure(state)));
         };
+    }
+
+    private Advice toQuorum(RepairState state) {
+        Optional<String> joining = state.leader().stream()
+                .flatMap(leader -> leader.response().members().stream())
+                .filter(other -> other.kind().equals("joining")
+                        && !other.id().equals(state.member().id()))
+                .map(MemberInfo::id)
+                .findFirst();
+        if (joining.isPresent()) {
+            return Advice.of(
+                    "another member must first get its vote: ",
+                    MemberAdvice.repair(joining.get()),
+                    "; then repeat this command");
+        }
+        Advice recover = MemberAdvice.recover(state.missingVoters());
+        return state.awaitsOthers()
+                ? Advice.of(
+                        "start the members that are down",
+                        REPEAT,
+                        "; if their data is lost too, stop those of them that still have a log, and continue without them: ",
+                        recover)
+                : Advice.of(
+                        "a repair needs at least three voters. Stop " + name
+                                + " unless its disk is empty, and continue without it: ",
+                        recover);
     }
 
     private static String directory(RepairState state) {
@@ -120,12 +147,12 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
 
     RaftClientException timeout(Duration wait, Map<String, String> failures) {
         List<String> open = needed.stream()
-                .filter(group -> states.containsKey(group) && states.get(group).next() != Next.NOTHING)
+                .filter(group -> states.containsKey(group) && state(group).next() != Next.NOTHING)
                 .toList();
         String reason = open.stream()
-                .map(group -> states.get(group).detail().isEmpty()
+                .map(group -> state(group).detail().isEmpty()
                         ? failures.getOrDefault(group, "")
-                        : states.get(group).detail())
+                        : state(group).detail())
                 .filter(detail -> !detail.isEmpty())
                 .findFirst()
                 .map(detail -> ": " + detail)

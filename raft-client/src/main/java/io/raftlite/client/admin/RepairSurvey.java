@@ -80,7 +80,10 @@ final class RepairSurvey {
         List<Group> groups = new GroupRequests(cluster).list().all();
         Groups.Node node = NodeRemoval.findOne(groups, wanted).orElse(null);
         ids.clear();
-        for (Group group : node == null ? List.<Group>of() : groups) {
+        if (node == null) {
+            return;
+        }
+        for (Group group : groups) {
             NodeRemoval.at(group, node.url()).ifPresent(member -> ids.put(group.name(), member.id()));
             if (NodeRemoval.isCreated(group)) {
                 runTime.add(group.name());
@@ -91,8 +94,9 @@ final class RepairSurvey {
     /** Returns the state in some groups, without those that the member has left. */
     SortedMap<String, RepairState> of(Collection<String> groups) {
         SortedMap<String, RepairState> states = new TreeMap<>();
-        inBatches(groups, this::survey).forEach((group, survey) -> RepairState.of(survey, ids.get(group))
-                .ifPresent(state -> states.put(group, state)));
+        inBatches(groups, this::survey)
+                .forEach((group, survey) -> RepairState.of(survey, ids.getOrDefault(group, wanted))
+                        .ifPresent(state -> states.put(group, state)));
         return states;
     }
 

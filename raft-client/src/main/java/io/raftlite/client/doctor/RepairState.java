@@ -6,6 +6,7 @@ import io.raftlite.client.Repair.Cause;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse.Condition;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -37,6 +38,16 @@ public record RepairState(
         DOWN,
         NO_QUORUM,
         OLD_RELEASE
+    }
+
+    /** Returns the ids of the voters that keep the others from a quorum, with this member. */
+    public List<String> missingVoters() {
+        return next == Next.NO_QUORUM ? List.of(detail.split(",")) : List.of();
+    }
+
+    /** Returns whether the others may get a quorum back without a recovery. */
+    public boolean awaitsOthers() {
+        return missingVoters().stream().anyMatch(id -> !id.equals(member.id()));
     }
 
     /** Returns the state of the member with this id, name or address; empty if there is none. */
@@ -97,7 +108,7 @@ public record RepairState(
         }
 
         private boolean hasQuorumOfOthers() {
-            return 2 * group.missingVoters(node).size()
+            return 2L * group.missingVoters(node).size()
                     < group.members().stream().filter(Member::isVoter).count();
         }
 

@@ -563,10 +563,12 @@ public final class ManagedGroups implements LocalGroups {
     /** The file {@code group} has no checksum. But the identity has one, and its cluster id shows which group of the catalog this is. */
     Optional<Condition> damageOfGroupFile(String name) {
         Known copy = known.get(name);
+        if (copy == null) {
+            return Optional.empty();
+        }
         return catalog.state()
                 .group(name)
-                .filter(group ->
-                        copy != null && copy.cluster.equals(group.members().cluster()))
+                .filter(group -> copy.cluster.equals(group.members().cluster()))
                 .filter(group ->
                         !group.id().equals(copy.file.id()) || !group.kind().equals(copy.file.kind()))
                 .map(group -> Condition.of(ConditionCode.DATA_DAMAGED, wrongGroupFile(name), true));

@@ -18,13 +18,29 @@ public final class StartFailures {
                 .orElseGet(() -> of(cause));
     }
 
+    /** Wraps a failure to open what all groups of a node share. None of them is complete without that. */
+    public static NodeException ofSharedData(NodeConfig config, IOException cause) {
+        return DamagedDataException.in(cause)
+                .map(damage -> new NodeException(
+                        damage.with(restart(config, "move the whole directory of --data aside, ")), cause))
+                .orElseGet(() -> of(cause));
+    }
+
+    private static String repair(NodeConfig config) {
+        return "raft-client members repair " + ShellWord.of(GroupPath.nodeOf(config.name()));
+    }
+
     private static String remedy(NodeConfig config) {
-        String repair = "raft-client members repair " + ShellWord.of(GroupPath.nodeOf(config.name()));
         if (config.group().isRunTime()) {
-            return "run: " + repair;
+            return "run: " + repair(config);
         }
         // Beside the other groups, the directory would be taken for one.
-        String aside = config.group().isPlain() ? "move the directory aside, " : "move the directory out of --data, ";
+        return restart(
+                config, config.group().isPlain() ? "move the directory aside, " : "move the directory out of --data, ");
+    }
+
+    private static String restart(NodeConfig config, String aside) {
+        String repair = repair(config);
         // With its usual flags, such a node would bootstrap a second cluster.
         boolean foundsAlone = config.join().isEmpty() && config.members().size() == 1;
         return foundsAlone

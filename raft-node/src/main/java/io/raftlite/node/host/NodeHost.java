@@ -204,7 +204,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
             return GroupsDirectory.open(
                     config.data(), config.name(), MemoryPlan.ofProcess().bytes(MemoryPlan.Part.SHARED_LOG));
         } catch (StorageException refused) {
-            throw StartFailures.of(config, refused);
+            throw StartFailures.ofSharedData(config, refused);
         }
     }
 

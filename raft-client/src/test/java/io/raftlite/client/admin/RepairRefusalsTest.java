@@ -1,0 +1,94 @@
+package io.raftlite.client.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.client.doctor.RepairState;
+import io.raftlite.client.doctor.StatusAggregator;
+import io.raftlite.client.doctor.StatusReport;
+import io.raftlite.client.doctor.Survey;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A leads, and refuses B. */
+class RepairRefusalsTest {
+    private static final String AB =
+            member("A", "voter", "") + "," + member("B", "voter", ",refusalCode: wiped, refusal: wiped");
+    private static final String ABC = AB + "," + member("C", "voter", "");
+    private static final String OF_15 = ",memberIncarnation: 7";
+
+    private static String member(String id, String kind, String more) {
+        return "{id: %1$s, name: %1$s, url: 'http://%1$s:1', kind: %2$s%3$s}".formatted(id, kind, more);
+    }
+
+    private static StatusReport node(String id, String members, String more) {
+        String status =
+                "{id: %1$s, name: %1$s, clusterId: c, role: %2$s, term: 3, leader: {id: A}, members: [%3$s]%4$s}"
+                        .formatted(id, id.equals("A") ? "leader" : "follower", members, more);
+        return StatusReport.of(
+                URI.create("http://" + id + ":1"),
+                JsonParser.parseString(status).getAsJsonObject());
+    }
+
+    private static RepairState state(StatusReport... nodes) {
+        StatusAggregator aggregator = new StatusAggregator(List.of(nodes));
+        return RepairState.of(new Survey(aggregator, aggregator.status(false)), "B")
+                .orElseThrow();
+    }
+
+    private static RaftClientException refusal(RepairState state) {
+        return new RepairRefusals("B", new TreeMap<>(Map.of("", state)), Set.of(), Set.of(""))
+                .first("")
+                .orElseThrow();
+    }
+
+    @Test
+    void a_leader_of_release_14_gets_the_old_procedure() {
+        RaftClientException refusal = refusal(state(node("A", ABC, ""), node("B", ABC, OF_15), node("C", ABC, OF_15)));
+
+        assertThat(refusal.code()).isEqualTo("unsupported");
+        assertThat(refusal.hint()).contains("ClusterAdmin.remove(\"B\")", "ClusterAdmin.add(\"B\"");
+    }
+
+    @Test
+    void a_member_that_is_down_is_awaited_before_a_recovery_is_named() {
+        StatusReport down = StatusReport.unreachable(URI.create("http://C:1"), "connection refused");
+
+        RepairState state = state(node("A", ABC, OF_15), node("B", ABC, OF_15), down);
+
+        assertThat(state.awaitsOthers()).isTrue();
+        assertThat(refusal(state).hint())
+                .contains("start the members that are down", "planRecovery(List.of(\"B\", \"C\"))");
+    }
+
+    @Test
+    void a_copy_that_is_not_opened_may_wait_for_the_repair_of_the_catalog() {
+        RepairState found = state(node("A", ABC, OF_15), node("B", ABC, OF_15), node("C", ABC, OF_15));
+        RepairState state =
+                new RepairState(found.member(), found.cause(), RepairState.Next.NOT_OPENED, "", found.leader(), 0);
+
+        assertThat(refusal(state).hint()).contains("repair it in all groups at once");
+    }
+
+    @Test
+    void one_of_two_voters_needs_a_recovery() {
+        RepairState state = state(node("A", AB, OF_15), node("B", AB, OF_15));
+
+        assertThat(state.awaitsOthers()).isFalse();
+        assertThat(refusal(state).hint()).contains("Stop B", "planRecovery(List.of(\"B\"))");
+    }
+
+    @Test
+    void the_repair_of_another_member_comes_first_and_needs_no_recovery() {
+        String members = AB + "," + member("C", "joining", "");
+
+        RepairState state = state(node("A", members, OF_15), node("B", members, OF_15), node("C", members, OF_15));
+
+        assertThat(refusal(state).hint()).contains("ClusterAdmin.repair(\"C\"").doesNotContain("planRecovery");
+    }
+}
