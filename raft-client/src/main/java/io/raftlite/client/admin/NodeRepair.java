@@ -89,9 +89,9 @@ public final class NodeRepair {
         return result();
     }
 
-    /** A node that has just started may not have been refused yet, or not have found its damage. Another may be restarting. */
+    /** A node that has just started may not listen yet, not have been refused, or not have found its damage. Another may be restarting. */
     private boolean isUndecided() {
-        return (causes.isEmpty() && has(Next.OBSERVE, Next.NOT_OPENED))
+        return (causes.isEmpty() && has(Next.DOWN, Next.OBSERVE, Next.NOT_OPENED))
                 || states.values().stream().anyMatch(RepairState::awaitsOthers);
     }
 
