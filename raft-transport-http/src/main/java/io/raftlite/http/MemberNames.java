@@ -1,5 +1,6 @@
 package io.raftlite.http;
 
+import io.raftlite.common.LastGoodDns;
 import io.raftlite.http.link.Network;
 import java.net.URI;
 import java.time.Duration;

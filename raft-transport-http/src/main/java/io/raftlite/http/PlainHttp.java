@@ -1,7 +1,7 @@
 package io.raftlite.http;
 
 import io.raftlite.common.HttpRetries;
-import io.raftlite.common.ShortCacheDns;
+import io.raftlite.common.LastGoodDns;
 import java.io.IOException;
 import java.net.Proxy;
 import java.nio.ByteBuffer;
@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
-import okhttp3.Dns;
 import okhttp3.Interceptor;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
@@ -38,10 +37,7 @@ public final class PlainHttp {
     private static final int IDLE_MILLIS = 500;
 
     /** All clients share the addresses: a follower may first forward a request to a node when DNS is down already. */
-    static final LastGoodDns DNS = new LastGoodDns(
-            new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup,
-            lookup -> daemons("raft-dns").newThread(lookup).start(),
-            Duration.ofMillis(200));
+    static final LastGoodDns DNS = LastGoodDns.ofSystem(Duration.ofSeconds(30), Duration.ofNanos(Long.MAX_VALUE));
 
     private PlainHttp() {}
 
@@ -55,7 +51,7 @@ public final class PlainHttp {
                 .protocols(List.of(Protocol.HTTP_1_1))
                 .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                .dns(DNS)
+                .dns(DNS::lookup)
                 .addNetworkInterceptor(PlainHttp::withoutDelay)
                 .connectionPool(pool(MAX_IDLE))
                 .followRedirects(false);

@@ -3,7 +3,7 @@ package io.raftlite.client.http;
 import io.raftlite.common.Durations;
 import io.raftlite.common.HttpRetries;
 import io.raftlite.common.HttpUpgrade;
-import io.raftlite.common.ShortCacheDns;
+import io.raftlite.common.LastGoodDns;
 import io.raftlite.common.Timer;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.Forwarding;
@@ -36,7 +36,6 @@ import okhttp3.Callback;
 import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.Dispatcher;
-import okhttp3.Dns;
 import okhttp3.EventListener;
 import okhttp3.HttpUrl;
 import okhttp3.Interceptor;
@@ -61,6 +60,9 @@ public final class HttpCaller implements AutoCloseable {
     private static final Duration THREAD_PAUSE = Duration.ofMillis(20);
     public static final int MAX_BODY_BYTES = 64 << 20;
     private static final Duration MAX_CONNECT = Duration.ofSeconds(2);
+
+    /** As long as Java's own cache keeps an address by default. */
+    private static final Duration MAX_ADDRESS_AGE = Duration.ofSeconds(30);
 
     private static final Duration MAX_PROBE = Duration.ofSeconds(5);
 
@@ -169,7 +171,8 @@ public final class HttpCaller implements AutoCloseable {
                                 ? List.of(ConnectionSpec.MODERN_TLS, ConnectionSpec.CLEARTEXT)
                                 : List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                .dns(new ShortCacheDns(Dns.SYSTEM::lookup, System::nanoTime)::lookup)
+                // Half of the time must be left for another endpoint.
+                .dns(LastGoodDns.ofSystem(Durations.min(timeout.dividedBy(2), MAX_CONNECT), MAX_ADDRESS_AGE)::lookup)
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
                 .addInterceptor(HttpCaller::unlessLate)

@@ -2,6 +2,7 @@ package io.raftlite.client.http;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -26,7 +27,7 @@ public final class HttpFailure extends IOException {
             return "connection refused";
         }
         if (cause instanceof java.net.UnknownHostException) {
-            return "no such host";
+            return cause.getCause() instanceof TimeoutException ? "no response from DNS" : "no such host";
         }
         if (cause instanceof java.io.InterruptedIOException) {
             return sent ? NO_RESPONSE : NO_CONNECTION;

@@ -1,22 +1,27 @@
-package io.raftlite.http;
+package io.raftlite.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.common.LastGoodDns.Limits;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LastGoodDnsTest {
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final Limits PATIENT = new Limits(LONG, LONG, LONG);
+
     private final List<Runnable> background = new ArrayList<>();
-    private final LastGoodDns patient =
-            new LastGoodDns(this::resolve, task -> new Thread(task).start(), Duration.ofMinutes(1));
-    private final LastGoodDns hanging = new LastGoodDns(this::resolve, background::add, Duration.ZERO);
+    private final LastGoodDns patient = new LastGoodDns(this::resolve, task -> new Thread(task).start(), PATIENT);
+    private final LastGoodDns hanging =
+            new LastGoodDns(this::resolve, background::add, new Limits(Duration.ZERO, Duration.ZERO, LONG));
 
     /** The last byte of every name's address; 0 while DNS fails. */
     private volatile int last = 1;
@@ -30,6 +35,30 @@ class LastGoodDnsTest {
 
     private static List<InetAddress> address(int last) throws UnknownHostException {
         return List.of(InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) last}));
+    }
+
+    private void learn(String host) {
+        hanging.refresh(host);
+        background.remove(0).run();
+    }
+
+    @Test
+    void a_first_lookup_that_hangs_fails_and_its_late_result_counts() throws UnknownHostException {
+        assertThatThrownBy(() -> hanging.lookup("b.test")).hasCauseInstanceOf(TimeoutException.class);
+
+        background.get(0).run();
+
+        assertThat(hanging.lookup("b.test")).isEqualTo(address(1));
+    }
+
+    @Test
+    void an_address_that_is_too_old_is_not_used() throws UnknownHostException {
+        LastGoodDns dns =
+                new LastGoodDns(this::resolve, task -> new Thread(task).start(), new Limits(LONG, LONG, Duration.ZERO));
+        dns.lookup("b.test");
+        last = 0;
+
+        assertThatThrownBy(() -> dns.lookup("b.test")).isInstanceOf(UnknownHostException.class);
     }
 
     @Test
@@ -48,7 +77,7 @@ class LastGoodDnsTest {
 
     @Test
     void a_lookup_that_hangs_is_not_repeated_and_its_late_result_counts() throws UnknownHostException {
-        hanging.lookup("b.test");
+        learn("b.test");
         last = 2;
 
         assertThat(hanging.lookup("b.test")).isEqualTo(address(1));
@@ -75,7 +104,7 @@ class LastGoodDnsTest {
                 task -> {
                     throw new OutOfMemoryError("unable to create native thread");
                 },
-                Duration.ofMinutes(1));
+                PATIENT);
         dns.lookup("b.test");
 
         assertThat(dns.lookup("b.test")).isEqualTo(address(1));
@@ -93,8 +122,8 @@ class LastGoodDnsTest {
     @Test
     void the_name_that_was_unused_for_the_longest_time_is_dropped() throws UnknownHostException {
         for (int name = 0; name <= LastGoodDns.MAX_NAMES; name++) {
-            hanging.lookup("used.test");
-            hanging.lookup("n" + name + ".test");
+            learn("used.test");
+            learn("n" + name + ".test");
         }
         last = 0;
 
