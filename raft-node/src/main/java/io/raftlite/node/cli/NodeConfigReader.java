@@ -11,6 +11,7 @@ import io.raftlite.node.TlsConfig;
 import io.raftlite.node.http.Addresses;
 import java.net.URI;
 import java.net.URL;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,9 @@ import java.util.stream.Collectors;
 
 /** Creates a node's configuration from its settings; each error names the flag to fix. */
 final class NodeConfigReader {
+    /** A path that begins with {@code ~}, or has a name like {@code $HOME}, <code>${HOME}</code> or {@code %APPDATA%}. */
+    private static final Pattern UNEXPANDED = Pattern.compile("^~([/\\\\]|$)|(^|[/\\\\])(\\$\\{?[A-Za-z_]|%\\w+%)");
+
     private static final Pattern URL = Pattern.compile("(?i)https?://.*");
     private static final Pattern WORD = Pattern.compile("[^, \t\r\n]+");
     private static final int MAX_PORT = 65_535;
@@ -309,7 +313,13 @@ final class NodeConfigReader {
     private Path path(Setting setting) {
         String text = settings.get(setting);
         try {
-            return Path.of(text);
+            Path path = Path.of(text);
+            // Earlier releases have created such directories, and may have data there.
+            if (UNEXPANDED.matcher(text).find() && !Files.exists(path)) {
+                throw new IllegalArgumentException(setting.flag() + ": '" + text
+                        + "' has a ~ or a variable, which only a shell expands; write the whole path");
+            }
+            return path;
         } catch (InvalidPathException wrong) {
             String locale = text.chars().allMatch(letter -> letter < 128)
                     ? ""

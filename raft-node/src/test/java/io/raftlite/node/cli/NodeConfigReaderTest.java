@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.Bootstrap;
 import io.raftlite.NodeId;
 import io.raftlite.node.NodeConfig;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +53,22 @@ class NodeConfigReaderTest {
     void a_wrong_schedule_of_backups_is_refused() {
         with(Setting.BACKUP_KEEP, "0").assertRefused().hasMessageContaining("--backup-keep: '0'");
         with(Setting.BACKUP_EVERY, "1s").assertRefused().hasMessageContaining("--backup-every must be 1m or more");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"~", "~/raft", "$HOME/raft", "${HOME}/raft", "/home/$USER/raft", "%APPDATA%\\raft"})
+    void a_path_that_needs_a_shell_is_refused(String path) {
+        with(Setting.BACKUPS, path)
+                .assertRefused()
+                .hasMessageContaining("--backups: '" + path + "' has a ~ or a variable");
+        with(Setting.DATA, path).assertRefused().hasMessageContaining("--data: '" + path);
+    }
+
+    @Test
+    void such_a_path_is_used_if_an_earlier_release_has_created_it(@TempDir Path directory) throws IOException {
+        Path data = Files.createDirectories(directory.resolve("$HOME/raft"));
+
+        assertThat(with(Setting.DATA, data.toString()).config().data()).isEqualTo(data);
     }
 
     @Test
