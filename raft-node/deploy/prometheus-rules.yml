@@ -299,7 +299,8 @@ groups:
       - alert: RaftCertificateExpires
         expr: |
           max without (member) (label_replace(label_replace(label_join(
-            raft_certificate_expiry_timestamp_seconds - time() < 14 * 86400,
+            raft_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+              unless raft_certificate_due_timestamp_seconds > time(),
             "member", ";", "node", "cluster"),
             "cluster", "$1", "member", ".*[^/]/[a-z0-9_-]+;(.+)/[a-z0-9_-]+"),
             "node", "$1", "member", "(.*[^/])/[a-z0-9_-]+;.+/[a-z0-9_-]+"))

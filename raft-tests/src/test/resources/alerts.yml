@@ -249,6 +249,9 @@ tests:
       - {series: 'raft_time_seconds{cluster="c/orders", node="A/orders"}', values: "0x90"}
       - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/accounts", node="A/accounts"}', values: "86400x90"}
       - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/orders", node="A/orders"}', values: "86400x90"}
+      # The certificate of B lasts a day, and is not due.
+      - {series: 'raft_certificate_expiry_timestamp_seconds{cluster="c/orders", node="B/orders"}', values: "86400x90"}
+      - {series: 'raft_certificate_due_timestamp_seconds{cluster="c/orders", node="B/orders"}', values: "69120x90"}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 80m

@@ -62,4 +62,12 @@ public final class Durations {
     public static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
+
+    /** Returns a duration in days, hours or minutes, rounded down to the largest unit of which it has at least two. */
+    public static String inWholeUnits(Duration duration) {
+        if (duration.toDays() >= 2) {
+            return duration.toDays() + " days";
+        }
+        return duration.toHours() >= 2 ? duration.toHours() + " hours" : duration.toMinutes() + " minutes";
+    }
 }

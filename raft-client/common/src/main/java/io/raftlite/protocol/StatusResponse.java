@@ -165,6 +165,7 @@ public record StatusResponse(
      * Who can use the node.
      *
      * @param open whether other machines can reach it without both TLS and tokens to protect it
+     * @param certificateDue from when a renewal is overdue; empty before release 1.5
      * @param tlsClients {@code required} if clients need a certificate, else {@code optional}; empty before release 1.4
      * @param tlsMembers the names of which a member's certificate needs one
      * @param hosts the further host names that clients may use
@@ -174,6 +175,7 @@ public record StatusResponse(
             boolean tokens,
             boolean open,
             Optional<Instant> certificateExpires,
+            @Omitted Optional<Instant> certificateDue,
             String tlsClients,
             List<String> tlsMembers,
             List<String> hosts) {}

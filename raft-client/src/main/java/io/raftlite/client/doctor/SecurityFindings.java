@@ -1,6 +1,7 @@
 package io.raftlite.client.doctor;
 
 import io.raftlite.client.Examination.Finding;
+import io.raftlite.common.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.stream.Collectors;
 
 /** Finds out who can use the nodes, and how long their certificates are valid. Nodes of an early release do not say it. */
 public final class SecurityFindings {
-    private static final long SOON_DAYS = 14;
+    /** For nodes before release 1.5, which do not say when a renewal is due. */
+    private static final Duration SOON = Duration.ofDays(14);
 
     private SecurityFindings() {}
 
@@ -20,11 +22,11 @@ public final class SecurityFindings {
         List<Finding> findings = new ArrayList<>();
         for (StatusReport node : nodes) {
             expires(node)
-                    .filter(end -> days(now, end) < SOON_DAYS)
+                    .filter(end -> isDue(node, now))
                     .ifPresent(end -> findings.add(new Finding(
                             true,
                             "the certificate of " + node.name()
-                                    + (end.isAfter(now) ? " expires in " + days(now, end) + " days" : " has expired"),
+                                    + (end.isAfter(now) ? " expires in " + left(now, end) : " has expired"),
                             "renew it, and its CA certificate if that expires first: new files of --tls-cert and --tls-ca"
                                     + " are used at once")));
         }
@@ -50,13 +52,23 @@ public final class SecurityFindings {
         nodes.stream()
                 .flatMap(node -> expires(node).stream())
                 .min(Comparator.naturalOrder())
-                .filter(end -> days(now, end) >= SOON_DAYS)
-                .ifPresent(end -> lines.add("the certificates are valid for " + days(now, end) + " more days"));
+                .filter(end -> nodes.stream().noneMatch(node -> isDue(node, now)))
+                .ifPresent(end -> lines.add(
+                        "the certificates are valid for " + left(now, end).replace(" ", " more ")));
         return lines;
     }
 
-    private static long days(Instant now, Instant end) {
-        return Duration.between(now, end).toDays();
+    private static boolean isDue(StatusReport node, Instant now) {
+        return node.response()
+                .security()
+                .certificateDue()
+                .or(() -> expires(node).map(end -> end.minus(SOON)))
+                .filter(now::isAfter)
+                .isPresent();
+    }
+
+    private static String left(Instant now, Instant end) {
+        return Durations.inWholeUnits(Duration.between(now, end));
     }
 
     private static Optional<Instant> expires(StatusReport node) {

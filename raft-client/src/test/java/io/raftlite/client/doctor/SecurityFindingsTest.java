@@ -55,6 +55,17 @@ class SecurityFindingsTest {
     }
 
     @Test
+    void a_certificate_for_one_day_is_a_problem_only_when_its_node_says_so() {
+        List<StatusReport> nodes = List.of(
+                report(
+                        "{name: A, security: {certificateExpires: '2030-01-01T20:00:00Z', certificateDue: '2030-01-01T15:12:00Z'}}"));
+
+        assertThat(SecurityFindings.lines(nodes, NOW)).containsExactly("the certificates are valid for 20 more hours");
+        assertThat(SecurityFindings.lines(nodes, NOW.plusSeconds(16 * 3_600)))
+                .containsExactly("the certificate of A expires in 4 hours");
+    }
+
+    @Test
     void an_open_port_is_a_remark_with_what_is_missing() {
         StatusReport plain = node("A", true, false, "");
         StatusReport encrypted = node("B", true, true, "");

@@ -1,5 +1,6 @@
 package io.raftlite.node.host;
 
+import io.raftlite.common.Durations;
 import io.raftlite.http.Security;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -156,6 +157,19 @@ public final class NodeSecurity implements AutoCloseable {
         return first().map(certificate -> certificate.getNotAfter().toInstant());
     }
 
+    /** Returns from when a renewal is overdue. Tools renew after half or two thirds of a lifetime, so a fifth is left only if they fail. */
+    private Optional<Instant> due() {
+        return tls.stream()
+                .flatMap(files -> files.path().stream())
+                .map(certificate -> {
+                    Instant end = certificate.getNotAfter().toInstant();
+                    Duration lifetime =
+                            Duration.between(certificate.getNotBefore().toInstant(), end);
+                    return end.minus(Durations.min(lifetime.dividedBy(5), WARNING_PERIOD));
+                })
+                .min(Comparator.naturalOrder());
+    }
+
     /** Returns who can use the node. */
     public StatusResponse.Security status() {
         boolean hasTls = !isPlainServed();
@@ -167,6 +181,7 @@ public final class NodeSecurity implements AutoCloseable {
                 hasTokens,
                 isOpen,
                 expires(),
+                due(),
                 files.filter(TlsConfig::requiresClients).isPresent() ? "required" : "optional",
                 files.map(TlsConfig::members).orElse(List.of()),
                 config.settings().hosts());
@@ -240,7 +255,7 @@ public final class NodeSecurity implements AutoCloseable {
     /** Warns if the certificate expires soon, unless it has done so within the last day. */
     void warn(Instant now) {
         Duration left = Duration.between(now, expires().orElse(Instant.MAX.minus(A_DAY)));
-        if (left.compareTo(WARNING_PERIOD) < 0 && now.isAfter(nextWarning)) {
+        if (due().filter(now::isAfter).isPresent() && now.isAfter(nextWarning)) {
             nextWarning = now.plus(A_DAY);
             boolean isOwn = first().equals(tls.flatMap(Tls::certificate));
             TlsConfig files = config.settings().tls().orElseThrow();
@@ -248,7 +263,7 @@ public final class NodeSecurity implements AutoCloseable {
                     "{} [TLS] the {} {}: renew it{}; the new file is used at once",
                     config.name(),
                     isOwn ? "certificate " + files.certificate() : "CA of " + files.certificate(),
-                    left.isNegative() ? "has expired" : "expires in " + left.toDays() + " days",
+                    left.isNegative() ? "has expired" : "expires in " + Durations.inWholeUnits(left),
                     isOwn ? "" : ", and then what it has signed");
         }
     }

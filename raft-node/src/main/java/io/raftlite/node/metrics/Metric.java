@@ -99,6 +99,9 @@ enum Metric {
     CERTIFICATE_EXPIRY(
             "raft_certificate_expiry_timestamp_seconds",
             "When the certificate of the node expires, in seconds since 1970. Only with TLS."),
+    CERTIFICATE_DUE(
+            "raft_certificate_due_timestamp_seconds",
+            "From when its renewal is overdue, in seconds since 1970. Only with TLS."),
 
     CPU("process_cpu_seconds_total", "CPU time that the process has used."),
     START_TIME("process_start_time_seconds", "When the process was started, in seconds since 1970."),

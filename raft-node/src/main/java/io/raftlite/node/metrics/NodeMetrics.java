@@ -120,6 +120,7 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         report.security()
                 .certificateExpires()
                 .ifPresent(end -> scrape.add(Metric.CERTIFICATE_EXPIRY, end.getEpochSecond()));
+        report.security().certificateDue().ifPresent(due -> scrape.add(Metric.CERTIFICATE_DUE, due.getEpochSecond()));
         return scrape.end();
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import okhttp3.tls.HeldCertificate;
@@ -106,6 +107,28 @@ class NodeSecurityTest {
                         "A [TLS] the certificate " + pem
                                 + " expires in 12 days: renew it; the new file is used at once",
                         "A [TLS] the certificate " + pem + " has expired: renew it; the new file is used at once");
+    }
+
+    @Test
+    void a_certificate_for_one_day_is_reported_in_its_last_fifth(@TempDir Path directory) throws Exception {
+        Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        HeldCertificate certificate = new HeldCertificate.Builder()
+                .certificateAuthority(0)
+                .addSubjectAlternativeName("localhost")
+                .validityInterval(
+                        start.toEpochMilli(), start.plus(Duration.ofHours(25)).toEpochMilli())
+                .build();
+        Path pem = Files.writeString(directory.resolve("A.pem"), certificate.certificatePem());
+        Path key = Files.writeString(directory.resolve("A.key"), certificate.privateKeyPkcs8Pem());
+        try (NodeSecurity security = NodeSecurity.of(
+                node("localhost").tls(TlsConfig.of(pem, key, pem)).build())) {
+            security.warn(start.plus(Duration.ofHours(19)));
+            security.warn(start.plus(Duration.ofHours(21)));
+
+            assertThat(security.status().certificateDue()).contains(start.plus(Duration.ofHours(20)));
+        }
+
+        assertThat(lines()).singleElement().asString().contains("expires in 4 hours");
     }
 
     @Test
