@@ -6,6 +6,7 @@ import io.raftlite.protocol.BackupHeader;
 import io.raftlite.protocol.BackupOrigin;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -193,8 +194,17 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
         return slash < 0 ? NO_GROUP : backup.cluster().substring(slash + 1);
     }
 
+    /** A backup by hand may have any name. But one that is being written, or was replaced, does not count. */
     private static boolean isBackup(Path file) {
-        return file.toString().endsWith(Manifest.EXTENSION) && Files.isRegularFile(file);
+        String name = file.toString();
+        if (!Files.isRegularFile(file) || name.endsWith(".part") || name.endsWith(".old")) {
+            return false;
+        }
+        try {
+            return name.endsWith(Manifest.EXTENSION) || BackupFile.peek(file).isPresent();
+        } catch (FileSystemException unreadable) {
+            return false;
+        }
     }
 
     private static List<Path> files(Path directory) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,21 @@ public class BackupFileTest {
     @Test
     void a_good_backup_names_its_cluster() throws IOException {
         assertThat(verify(backup())).isEqualTo("größer");
+    }
+
+    @Test
+    void a_backup_in_a_directory_counts_under_any_name_unless_it_is_incomplete_or_replaced() throws IOException {
+        for (String name : List.of("monday", "A.raft", "A.raft.old", "A.raft.7.part")) {
+            Files.write(directory.resolve(name), backup());
+        }
+        Files.writeString(directory.resolve("README"), "the backups of the shop");
+
+        BackupSet set = BackupSet.read(List.of(directory));
+
+        assertThat(set.items())
+                .extracting(BackupSet.Item::file)
+                .containsExactly(directory.resolve("A.raft"), directory.resolve("monday"));
+        assertThat(set.unreadable()).isEmpty();
     }
 
     private Optional<Long> index(byte[] content) throws IOException {
