@@ -39,6 +39,7 @@ import io.raftlite.node.host.ShutdownHook;
 import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.HttpServer;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.members.CommonVersion;
 import io.raftlite.node.members.ConsistencyMonitor;
@@ -497,7 +498,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         if (host.isPlain() && !config.settings().isMounted()) {
             throw new IllegalStateException("the node has a port of its own: configure it with mounted()");
         }
-        return nodeHandler();
+        return host.isPlain() ? HttpServer.mounted(nodeHandler()) : nodeHandler();
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class ConnectionLimit {
         };
     }
 
-    private static boolean isStream(HttpServerExchange exchange) {
+    static boolean isStream(HttpServerExchange exchange) {
         return exchange.getProtocol().equals(Protocols.HTTP_2_0);
     }
 

@@ -211,4 +211,14 @@ public final class HttpServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /** Returns a handler for an application's own server, which lets go of abandoned HTTP/2 streams as this server does. */
+    public static HttpHandler mounted(HttpHandler handler) {
+        return exchange -> {
+            if (ConnectionLimit.isStream(exchange)) {
+                AbandonedStreamTimer.start(exchange, DRAIN_TIMEOUT);
+            }
+            handler.handleRequest(exchange);
+        };
+    }
 }

@@ -7,6 +7,8 @@ import io.raftlite.http.BodyReader;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.ports.FreePorts;
+import io.undertow.Undertow;
+import io.undertow.UndertowOptions;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.SameThreadExecutor;
@@ -30,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The frames are those of RFC 9113, 4.1 "Frame Format", because a library would keep to the limit by itself. */
 class Http2StreamsTest {
@@ -47,6 +49,16 @@ class Http2StreamsTest {
     private static final byte[] REQUEST = {
         (byte) 0x82, (byte) 0x86, (byte) 0x84, 1, 9, 'l', 'o', 'c', 'a', 'l', 'h', 'o', 's', 't'
     };
+
+    private static AutoCloseable mount(HttpHandler handler, int port) {
+        Undertow application = Undertow.builder()
+                .addHttpListener(port, "localhost")
+                .setServerOption(UndertowOptions.ENABLE_HTTP2, true)
+                .setHandler(HttpServer.mounted(handler))
+                .build();
+        application.start();
+        return application::stop;
+    }
 
     private static void write(DataOutputStream out, int type, int flags, int stream, byte[] payload)
             throws IOException {
@@ -209,10 +221,11 @@ class Http2StreamsTest {
 
     /** The larger message exceeds the window of the stream, so a part of it still waits at the reset. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 200_000})
+    @CsvSource({"1, false", "200000, false", "1, true"})
     @Tag("jvm")
     @SuppressWarnings("try") // The server works by being open.
-    void a_lasting_connection_keeps_no_stream_of_events_that_its_client_has_reset(int messageBytes) throws Exception {
+    void a_lasting_connection_keeps_no_stream_of_events_that_its_client_has_reset(int messageBytes, boolean isMounted)
+            throws Exception {
         int port = FreePorts.next();
         List<WeakReference<ServerSentEventStream>> begun = new CopyOnWriteArrayList<>();
         HttpHandler streams = exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> {
@@ -220,9 +233,12 @@ class Http2StreamsTest {
             stream.send(ByteBuffer.allocate(messageBytes));
             begun.add(new WeakReference<>(stream));
         });
-        try (HttpServer server = HttpServer.start(
-                        new HttpServer.Settings("localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
-                        new ConnectionLimit(100).counting(streams, Duration.ofMillis(500)));
+        try (AutoCloseable server = isMounted
+                        ? mount(streams, port)
+                        : HttpServer.start(
+                                new HttpServer.Settings(
+                                        "localhost", port, Optional.empty(), true, Duration.ofSeconds(5)),
+                                new ConnectionLimit(100).counting(streams, Duration.ofMillis(500)));
                 Socket socket = new Socket("localhost", port)) {
             send(socket, 3, END_OF_HEADERS_AND_STREAM, REQUEST);
             await().atMost(1, TimeUnit.MINUTES).until(() -> begun.size() == 3);
