@@ -22,6 +22,8 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
+      # A check that hangs on the share must fail. Else it would keep all later ones from starting.
+      activeDeadlineSeconds: 7200
       template:
         spec:
           restartPolicy: Never
