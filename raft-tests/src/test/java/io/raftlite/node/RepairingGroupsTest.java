@@ -64,29 +64,29 @@ class RepairingGroupsTest {
     }
 
     @Test
-    void a_wiped_node_stays_empty_while_one_of_its_groups_needs_a_recovery() throws Exception {
+    void a_group_without_a_quorum_of_the_others_gets_advice_that_works() throws Exception {
         start("C", "empty");
 
         assertThatThrownBy(() -> admin.repair("C", WAIT, step -> {}))
-                .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.code())
-                        .isEqualTo("no-quorum"))
-                .hasMessageContaining("in pair; nothing was done");
+                .hasMessageEndingWith("no majority in pair")
+                .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.hint())
+                        .contains("Stop C", "planRecovery"));
+        nodes.get("C").close();
+
         assertThat(admin.planRecovery(List.of("C")).toString()).contains("pair");
     }
 
     @Test
     void a_plan_names_the_groups_that_it_cannot_repair() throws Exception {
-        for (String group : List.of("all", "pair")) {
-            Files.writeString(directory.resolve("C/groups/" + group + "/identity"), "damaged");
-        }
+        Path file = directory.resolve("C/groups/all/group");
+        Files.writeString(file, Files.readString(file).replaceFirst("id=.", "id=X"));
+        Files.writeString(directory.resolve("C/groups/pair/identity"), "damaged");
         start("C", "C");
 
-        Repair plan = await().atMost(WAIT)
-                .until(() -> admin.planRepair("C"), found -> !found.blocked().isEmpty());
+        Repair plan = await().atMost(WAIT).until(() -> admin.planRepair("C"), found -> found.sound() == 1);
 
         assertThat(plan.groups()).containsOnlyKeys("all");
         assertThat(plan.blocked()).containsExactly("pair");
-        assertThat(plan.sound()).as("the catalog").isOne();
     }
 
     @Test

@@ -81,9 +81,7 @@ public final class NodeRepair {
             pause();
             read(open());
         }
-        // A recovery takes a running node for lost only while its catalog is empty.
-        boolean needsRecovery = causes.get(Groups.CATALOG) == Cause.REFUSED && has(Next.NO_QUORUM);
-        if (has(Next.OLD_RELEASE) || needsRecovery || !hasWork()) {
+        if (has(Next.OLD_RELEASE) || !hasWork()) {
             throw refusals().first("; nothing was done").orElseGet(refusals()::sound);
         }
         return result();

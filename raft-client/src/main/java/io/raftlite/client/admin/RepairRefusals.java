@@ -67,7 +67,7 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
                 new Unavailable(
                         name + " does not respond as this member" + where + ": " + state.detail() + suffix,
                         "unreachable",
-                        "start it with its usual flags, or with --join; if it does not start, move its directory aside first. Then repeat this command");
+                        "start it with its usual flags, or with --join; if it does not start, or has joined another cluster, move its directory aside first. Then repeat this command");
             case NO_QUORUM ->
                 new Unavailable(
                         "without " + name + ", the other voters are no majority" + where + suffix,
@@ -115,12 +115,10 @@ record RepairRefusals(String name, SortedMap<String, RepairState> states, Set<St
                 ? Advice.of(
                         "start the members that are down",
                         REPEAT,
-                        "; if their data is lost too, stop those of them that still have a log, and continue without them: ",
+                        "; if their data is lost too, stop all of them, and continue without them: ",
                         recover)
                 : Advice.of(
-                        "a repair needs at least three voters. Stop " + name
-                                + " unless its disk is empty, and continue without it: ",
-                        recover);
+                        "a repair needs at least three voters. Stop " + name + ", and continue without it: ", recover);
     }
 
     private static String directory(RepairState state) {

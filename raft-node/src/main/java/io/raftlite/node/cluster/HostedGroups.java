@@ -159,6 +159,13 @@ public final class HostedGroups {
         }
     }
 
+    /** Drops a group that has stopped, so that its routes respond as if it had never started. */
+    void forget(String name) {
+        find(name)
+                .filter(group -> group.stopped().isDone() && !group.engine().holdsDatabase())
+                .ifPresent(group -> groups.remove(name, group));
+    }
+
     /** Deletes the data of a group that does not run. */
     public void delete(String name) throws NodeException {
         acquire(name);

@@ -476,6 +476,10 @@ public final class ManagedGroups implements LocalGroups {
                 config.name(),
                 group);
         groups.abandon(group);
+        if (damageOfGroupFile(group).isPresent()) {
+            // Only the response for a missing group names this damage.
+            groups.forget(group);
+        }
     }
 
     @Override

@@ -123,7 +123,7 @@ final class SnapshotFormat {
     }
 
     private static StorageException damaged(String name, long offset, String what) {
-        return new DamagedDataException(name + " is damaged at offset " + offset + ": " + what);
+        return new StorageException(name + " is damaged at offset " + offset + ": " + what);
     }
 
     private static int crc(long number, ByteBuffer block) {

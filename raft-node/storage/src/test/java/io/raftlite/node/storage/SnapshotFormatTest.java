@@ -99,7 +99,7 @@ class SnapshotFormatTest {
         disk.contents(NAME)[11] = 2;
         assertThatThrownBy(() -> SnapshotFiles.verify(disk, NAME))
                 .as("with the checksum of format 1")
-                .isInstanceOf(DamagedDataException.class);
+                .hasMessageEndingWith("its header fails its checksum");
         disk.contents(NAME)[12] ^= 1;
 
         assertThatThrownBy(() -> SnapshotFiles.verify(disk, NAME))
