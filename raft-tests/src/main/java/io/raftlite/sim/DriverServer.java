@@ -131,10 +131,14 @@ final class DriverServer implements CheckedServer {
         return process != null && process.isHalted();
     }
 
-    /** A founder whose incarnation is not recorded yet may have acknowledged the entry with any of its disks. */
+    /** A founder whose incarnation is not recorded yet may have acknowledged the entry with any of its disks, and so may a barred member. */
     @Override
     public boolean heldDurably(EntryId entry, Configuration configuration) {
-        long recorded = configuration.member(id).map(Member::incarnation).orElse(0L);
+        long recorded = configuration
+                .member(id)
+                .filter(member -> !member.isBarred())
+                .map(Member::incarnation)
+                .orElse(0L);
         if (disk != null
                 && (recorded == 0 || recorded == disk.incarnation())
                 && disk.log().durableLog().holds(entry)) {

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
@@ -489,9 +490,13 @@ public final class SimServer {
 
     /**
      * Returns whether an entry is durable here, or was before the disk was lost, for the server as this configuration
-     * knows it.
+     * knows it. A bar no longer names the disk, whose earlier acknowledgements still count for the outgoing voters.
      */
     boolean heldDurably(EntryId entry, Configuration configuration) {
+        if (configuration.member(id).filter(Member::isBarred).isPresent()
+                && lost.values().stream().anyMatch(log -> log.holds(entry))) {
+            return true;
+        }
         return configuration
                 .member(id)
                 .map(member -> lost.get(member.incarnation()))

@@ -40,7 +40,7 @@ final class LogMutants {
                         "conflicting entries stay",
                         "Follower.java",
                         "server.truncateFrom(entry.index(), \"the leader has \" + entry);",
-                        "return;",
+                        "return false;",
                         "truncation"),
                 explored(
                         "a follower vouches for one entry too many",

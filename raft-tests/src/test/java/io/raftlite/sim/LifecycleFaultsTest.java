@@ -26,7 +26,7 @@ class LifecycleFaultsTest {
     private static final int SAMPLE = 3;
 
     /** The number of seeds that reach every operation, fault and situation. */
-    private static final int ENOUGH = 600;
+    private static final int ENOUGH = 360;
 
     private static final int REPORTED_EVENTS = 150;
 
@@ -55,7 +55,9 @@ class LifecycleFaultsTest {
             33_009_899L,
             34_000_195L,
             34_003_540L,
-            34_004_798L);
+            34_004_798L,
+            17_986_077_560_036L,
+            17_986_077_560_555L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 

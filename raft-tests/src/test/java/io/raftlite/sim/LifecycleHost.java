@@ -405,6 +405,8 @@ final class LifecycleHost implements SimMachine {
     void rollBack(MemoryVolume image) {
         end(true);
         note(() -> "gets an old copy of its disk");
+        run.checker().requireTrash(this);
+        trash.clear();
         volume = image.copy(random.next(), this::syncing);
         copies.values().forEach(copy -> copy.mayForget(now()));
         startIn(random.between(0, 2 * SECOND));
@@ -426,6 +428,7 @@ final class LifecycleHost implements SimMachine {
         Optional.ofNullable(copies.remove(directory.getFileName().toString())).ifPresent(run.checker()::wiped);
         refusal = "";
         damageThatRefusesStart = "";
+        replaceLostContact();
         startIn(0);
     }
 

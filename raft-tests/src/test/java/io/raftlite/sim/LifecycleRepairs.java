@@ -96,12 +96,15 @@ final class LifecycleRepairs {
 
     /** Runs the disasters of this seed on a cluster at rest. Blocks. */
     void execute(LifecycleDoctor doctor) {
+        if (!isUsed || !awaitOperators(doctor)) {
+            return;
+        }
         before.clear();
         run.operator().liveGroups().forEach(group -> before.put(group, group.committed));
         // A second log, or a fixed group that a member does not start, needs more than a repair.
         boolean isOrdinary = before.keySet().stream()
                 .noneMatch(group -> doctor.isBeyondRepair(group) || group.logs.size() > 1 || group.hasUnrecordedLoss);
-        if (!isUsed || !isOrdinary || checker.root().committed.voters().size() < 3) {
+        if (!isOrdinary || checker.root().committed.voters().size() < 3) {
             return;
         }
         isActive = true;
@@ -114,6 +117,15 @@ final class LifecycleRepairs {
             restore(doctor);
         }
         isActive = false;
+    }
+
+    /** An operator may still retry a change of members, which would look like the work of a repair. Returns whether the cluster is at rest. */
+    private boolean awaitOperators(LifecycleDoctor doctor) {
+        for (long seen = 0; seen < checker.voters().requests(); ) {
+            seen = checker.voters().requests();
+            run.threads().sleep(10 * SECOND);
+        }
+        return doctor.awaitRest();
     }
 
     private void keepWriting() {
@@ -223,7 +235,9 @@ final class LifecycleRepairs {
     private void followAdvice(LifecycleHost host, boolean mayBeInterrupted) {
         Matcher refused = REFUSED_DIRECTORY.matcher(host.damageThatRefusesStart());
         if (refused.find()) {
-            moveAside(host, Path.of(refused.group(refused.group(1) == null ? 2 : 1)));
+            // Some operators move only the shared log, although the message says to move everything.
+            boolean isWhole = host.damageThatRefusesStart().contains("whole directory") && random.happens(0.5);
+            moveAside(host, isWhole ? MemoryVolume.DATA : Path.of(refused.group(refused.group(1) == null ? 2 : 1)));
             return;
         }
         RaftClientException failure = repair(host.id(), () -> mayBeInterrupted && random.happens(0.3));

@@ -15,6 +15,8 @@ final class VoterChecker {
     /** The members that an operator has asked to remove or demote. */
     private final Set<Named> dismissed = new HashSet<>();
 
+    private long requests;
+
     /** The members that an operator has asked to add or promote. A move to one of them only takes the vote of its source. */
     private final Set<Named> appointed = new HashSet<>();
 
@@ -29,6 +31,7 @@ final class VoterChecker {
 
     /** Records a request that changes a member without a move. */
     void requested(String group, String change, NodeId node) {
+        requests++;
         (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group, node));
     }
 
@@ -68,5 +71,10 @@ final class VoterChecker {
                 group,
                 "a move leaves a group with fewer voters",
                 group + " had " + before.voters() + ", and has " + next.voters());
+    }
+
+    /** Returns how many changes of members operators have requested. */
+    long requests() {
+        return requests;
     }
 }
