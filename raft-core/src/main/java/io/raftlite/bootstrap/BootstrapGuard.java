@@ -183,11 +183,10 @@ public final class BootstrapGuard {
         long now = clock.nanoTime();
         calls.values().removeIf(call -> now - call.nanos >= timeouts.call.toNanos());
         SortedMap<NodeId, Evidence> evidence = new TreeMap<>(responses);
-        // A response with a log says more than a call: whether the log was recovered.
-        calls.forEach((caller, call) -> evidence.merge(
+        calls.forEach((caller, call) -> evidence.put(
                 caller,
-                call.evidence,
-                (response, called) -> response.hasLog() && !called.knowsOtherDisk() ? response : called));
+                call.evidence.beside(
+                        responses.getOrDefault(caller, Evidence.NO_RESPONSE), state.needsResponseOf(caller))));
         if (askedNanos != NEVER && now - askedNanos >= timeouts.response.toNanos()) {
             state.awaited().forEach(founder -> evidence.putIfAbsent(founder, Evidence.UNREACHABLE));
         }

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>A founder that has the log then keeps the voter from bootstrapping, or marks its disk as wiped. Only responses show that a node is
- * empty, never its requests, because a late request may be older than the disk that receives it.
+ * empty, or has only first entries. Its requests never do, because a late request may be older than the disk that receives it.
  *
  * <p><b>A sole founder has nobody to ask.</b> It may have begun before the first call of a member, and then halts. But a log that is
  * meant to replace another one must survive an old node that boots once, so it halts only for a cluster that has a leader.

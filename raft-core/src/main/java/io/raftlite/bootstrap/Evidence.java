@@ -63,6 +63,21 @@ public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, bo
         return sender.configurationIndex() > 0 || sender.logId() != 0;
     }
 
+    /**
+     * Returns what counts of a node that has made this call.
+     *
+     * @param response how the last request to that node has ended, unless that was before the call and showed no log
+     * @param needsResponse whether the node is a founder that must respond, as with {@link Bootstrap#ALL}. Its call may be older than this
+     *     disk, and than the entries that it has acknowledged with the previous one
+     */
+    public Evidence beside(Evidence response, boolean needsResponse) {
+        if (knowsOtherDisk) {
+            return this;
+        }
+        // A response with a log says more than a call: whether the log was recovered.
+        return response.hasLog() ? response : needsResponse ? STARTING.at(address) : this;
+    }
+
     public Evidence at(String url) {
         return new Evidence(kind, isOfSameCluster, hasLeader, knowsOtherDisk, url);
     }

@@ -90,4 +90,9 @@ public record LocalState(
     boolean isSoleFounder() {
         return awaited.isEmpty();
     }
+
+    /** Returns whether this node gives no vote before a node has responded. */
+    public boolean needsResponseOf(NodeId node) {
+        return stage == Stage.EMPTY && policy == Bootstrap.ALL && awaited.contains(node);
+    }
 }

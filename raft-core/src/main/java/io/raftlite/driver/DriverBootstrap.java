@@ -132,17 +132,27 @@ final class DriverBootstrap implements MemberBootstrap.Host {
             nextAnnouncementNanos = clock.nanoTime() + config.electionTimeout().toNanos();
         }
         if (sender != null && Evidence.showsLog(sender)) {
-            onLog(envelope.from(), sender, isOfLeader);
+            onLog(message, sender, isOfLeader);
         } else if (showsEmptyLog(message)) {
             onEmptyLog(message);
         }
         return !isAnnouncement(message);
     }
 
-    private void onLog(NodeId peer, Handshake sender, boolean isOfLeader) {
+    private void onLog(Message message, Handshake sender, boolean isOfLeader) {
+        NodeId peer = message.envelope().from();
         Handshake own = Handshake.of(status(), config.incarnation(), peer);
-        if (own.isCalledWipedBy(sender) || isEmptyFounder()) {
-            bootstrap().onCall(peer, Evidence.ofCaller(own, sender, true, isOfLeader));
+        if (!own.isCalledWipedBy(sender) && !isEmptyFounder()) {
+            return;
+        }
+        Evidence evidence = Evidence.ofCaller(own, sender, true, isOfLeader);
+        bootstrap().onCall(peer, evidence);
+        // A response never expires, so it is recorded only where a founder that falls silent must keep this one
+        // waiting.
+        if (policy() == Bootstrap.ALL
+                && isAnnouncement(message)
+                && message.envelope().session() == config.incarnation()) {
+            bootstrap().onResponse(peer, evidence);
         }
     }
 
@@ -160,6 +170,9 @@ final class DriverBootstrap implements MemberBootstrap.Host {
         NodeId peer = envelope.from();
         if (!isEmptyFounder()) {
             if (message.isRequest() && Evidence.showsLog(Handshake.of(status(), config.incarnation(), peer))) {
+                if (initial.isVoter(peer)) {
+                    incarnations.put(peer, envelope.incarnation());
+                }
                 announceTo(peer);
             }
             return;

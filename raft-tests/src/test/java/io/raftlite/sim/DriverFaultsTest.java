@@ -12,6 +12,7 @@ import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.replica.Origin;
@@ -155,14 +156,41 @@ class DriverFaultsTest {
                 cluster.founders().stream().filter(id -> !id.equals(first)).toList();
         assertThat(cluster.driver(first).status().lastIndex()).isOne();
 
-        cluster.crash(others.get(0));
-        cluster.wipe(others.get(1));
-        cluster.heal();
-        cluster.start(others.get(1));
+        RaftConfig holder = cluster.driver(others.get(0)).config();
+        NodeId wiped = NodeId.of(others.get(1));
+        Envelope late = new Envelope(holder.cluster(), holder.self(), wiped, holder.incarnation(), 0, 1)
+                .with(Handshake.of(cluster.driver(first).status(), holder.incarnation(), wiped));
 
-        assertThat(cluster.runUntil(
-                        Duration.ofSeconds(30), () -> cluster.leader().isPresent()))
-                .isFalse();
+        cluster.crash(others.get(0));
+        cluster.wipe(wiped.value());
+        cluster.heal();
+        cluster.start(wiped.value());
+        for (int second = 0; second < 30; second++) {
+            // A call from the time when its sender had only first entries is no response.
+            cluster.driver(wiped.value()).receive(new Message.PreVoteRequest(late, 0, EntryId.ZERO));
+
+            assertThat(cluster.runUntil(
+                            Duration.ofSeconds(1), () -> cluster.leader().isPresent()))
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void empty_founders_that_wait_for_all_elect_one_with_first_entries_once_it_has_responded() {
+        var cluster = journals(3, FIRST).build();
+        cluster.founders().forEach(id -> settings.put(id, builder -> builder.bootstrap(Bootstrap.ALL)));
+        cluster.founders().forEach(cluster::start);
+        String first = cluster.awaitLeader();
+        cluster.isolate(first);
+        List<String> others =
+                cluster.founders().stream().filter(id -> !id.equals(first)).toList();
+        others.forEach(cluster::crash);
+        cluster.run(Duration.ofSeconds(5));
+
+        cluster.heal();
+        others.forEach(cluster::start);
+
+        assertThat(cluster.awaitLeader()).isEqualTo(first);
     }
 
     @Test

@@ -178,7 +178,8 @@ final class Gathering {
         if (stage == Stage.MEMBER) {
             node.forgetEvidence();
         }
-        Decision decision = BootstrapRule.decide(state(world, node, stage), evidence(world, node));
+        LocalState state = state(world, node, stage);
+        Decision decision = BootstrapRule.decide(state, evidence(world, node, state));
         node.decision = decision;
         world.checker.onDecided(node, decision);
         if (decision.action() == Reason.Action.HALT) {
@@ -207,15 +208,19 @@ final class Gathering {
         return new LocalState(stage, origin, world.scope.policy(), others, node.isWiped, world.isPermitted());
     }
 
-    private static Map<NodeId, Evidence> evidence(World world, Node node) {
+    private static Map<NodeId, Evidence> evidence(World world, Node node, LocalState state) {
         Map<NodeId, Evidence> evidence = new TreeMap<>();
         for (Node peer : world.nodes) {
             Evidence response = node.responseOf(peer);
             Evidence call = node.callOf(peer);
-            if (response != null && (call == null || (response.hasLog() && !call.knowsOtherDisk()))) {
+            if (call != null) {
+                evidence.put(
+                        peer.id(),
+                        call.beside(
+                                Objects.requireNonNullElse(response, Evidence.NO_RESPONSE),
+                                state.needsResponseOf(peer.id())));
+            } else if (response != null) {
                 evidence.put(peer.id(), response);
-            } else if (call != null) {
-                evidence.put(peer.id(), call);
             }
         }
         return evidence;
