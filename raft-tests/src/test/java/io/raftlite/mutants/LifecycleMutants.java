@@ -28,7 +28,7 @@ final class LifecycleMutants {
             Map.entry("a wiped founder takes its recovered cluster for another one", 261L),
             Map.entry("a log file that was cut passes for a crash", 108L),
             Map.entry("a missing last log file passes for a shorter log", 247L),
-            Map.entry("a log from a backup forgets its keys", 579L),
+            Map.entry("a log from a backup forgets its keys", 6512L),
             Map.entry("two logs from one backup begin at one index", 369L),
             Map.entry("a second plan keeps the orders of the first", 107L));
 

@@ -50,6 +50,9 @@ final class LifecycleRepairs {
     private final List<LifecycleHost> victims = new ArrayList<>();
     private boolean isActive;
 
+    /** Whether a second disk is about to be hit. */
+    private boolean isStriking;
+
     LifecycleRepairs(LifecycleRun run, LifecycleWorkload workload, Lots random) {
         this.run = run;
         this.checker = run.checker();
@@ -180,6 +183,9 @@ final class LifecycleRepairs {
                 break;
             }
             String difference = difference(doctor);
+            if (difference.isEmpty() && isStriking) {
+                continue;
+            }
             if (difference.isEmpty() && isRestarted) {
                 break;
             }
@@ -214,11 +220,12 @@ final class LifecycleRepairs {
     /** Hits the repair at any of its steps. */
     private void injectSoon() {
         if (victims.size() == 1
+                && !isStriking
                 && random.happens(checker.root().committed.voters().size() > 3 ? 0.6 : 0.1)) {
-            victims.add(victims.get(0));
+            isStriking = true;
             run.eventQueue().in(0, () -> {
                 strike();
-                victims.remove(0);
+                isStriking = false;
             });
             return;
         }
