@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A leader's snapshot at its receiver: fetched, made the base of the log, installed. */
 class SnapshotInstallTest {
-    private static final SnapshotMeta SNAPSHOT = snapshot(10, 2, A, B, C, D);
+    private static final SnapshotMeta SNAPSHOT = snapshot(10, 2, A, B, C);
 
     @Test
     void an_offer_is_fetched_once_however_often_it_is_repeated() {
@@ -329,6 +329,7 @@ class SnapshotInstallTest {
         joining.advance(Duration.ofSeconds(60));
         assertThat(joining.sent()).isEmpty();
 
+        joining.receive(new Heartbeat(joining.from(B), 2, 10, 0));
         joining.receive(offer(B, 2, SNAPSHOT, 5));
         joining.raft.snapshotReceived(B, 5, SNAPSHOT);
         joining.endIteration();
