@@ -67,7 +67,7 @@ public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, bo
      * Returns what counts of a node that has made this call.
      *
      * @param response how the last request to that node has ended, unless that was before the call and showed no log
-     * @param needsResponse whether the node is a founder that must respond, as with {@link Bootstrap#ALL}. Its call may be older than this
+     * @param needsResponse whether the node is a founder that must respond, as with the policy {@code ALL}. Its call may be older than this
      *     disk, and than the entries that it has acknowledged with the previous one
      */
     public Evidence beside(Evidence response, boolean needsResponse) {
