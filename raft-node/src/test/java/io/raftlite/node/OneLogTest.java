@@ -137,7 +137,7 @@ class OneLogTest {
         startPlain("B", joining("B"));
 
         assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES))
-                .hasMessageContainingAll("founded a second cluster", "members remove A", "--join " + urls.get("B"));
+                .hasMessageContainingAll("founded a second cluster", "members repair A", "--join " + urls.get("B"));
         wiped.close();
         assertThatThrownBy(() -> startPlain("A", alone("second disk", DEFAULT_TIMEOUT)))
                 .hasMessageContaining("founded a second cluster");

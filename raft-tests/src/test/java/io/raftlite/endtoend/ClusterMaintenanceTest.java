@@ -120,9 +120,8 @@ class ClusterMaintenanceTest {
             copy(image, cluster.data(restored));
 
             cluster.start(restored).awaitLine("the refusal", line -> line.contains("forgot entries"));
-            assertThat(cluster.client("doctor").text())
-                    .contains("forgot entries that it had confirmed")
-                    .contains("raft-client members remove " + url + ", then raft-client members add " + url);
+            assertThat(cluster.client("doctor").text()).contains("raft-client members repair " + url);
+            // The procedure of earlier releases still works.
             // With this election timeout, a node that was refused holds a request for six seconds.
             for (String change : List.of("remove", "add")) {
                 RunningProcess client = cluster.client("members", change, url, "--yes", "--timeout", "60s");

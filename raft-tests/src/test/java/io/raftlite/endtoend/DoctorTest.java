@@ -85,7 +85,7 @@ class DoctorTest {
             cluster.wipe(one);
             cluster.options();
             cluster.start(one);
-            await(cluster, client, "raft-client members remove " + one + ", then raft-client members add " + one);
+            await(cluster, client, "raft-client members repair " + one);
 
             cluster.process(one).kill();
             cluster.process(leader).kill();

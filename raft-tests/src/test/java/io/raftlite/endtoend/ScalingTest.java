@@ -308,7 +308,7 @@ class ScalingTest {
 
         loseVolume(2);
         pods.put(2, run(start, 2));
-        awaitDoctor(groups ? "has lost its data" : "members remove raft-lite-2");
+        awaitDoctor("members repair raft-lite-2");
         assertThat(statusCode(2, startupProbe)).isEqualTo(503);
 
         runClient("members remove raft-lite-2 --yes --force");
@@ -327,14 +327,9 @@ class ScalingTest {
         runClient("health --wait 1m --all");
         loseVolume(2);
         pods.put(2, run(start, 2));
-        String add = "members add raft-lite-2 --url " + url(2);
 
-        assertThat(awaitDoctor(add)).contains("members remove raft-lite-2");
-        runClient("members remove raft-lite-2 --yes");
-        // The pod keeps asking to join, and may be first. The cluster then refuses to add it twice.
-        try (RunningProcess adding = run("raft-client -e " + url(service) + " " + add, service)) {
-            assertThat(adding.awaitExit(RunningProcess.LIMIT)).as(adding::text).isIn(0, 5);
-        }
+        awaitDoctor("members repair raft-lite-2");
+        runClient("members repair raft-lite-2 --yes");
 
         awaitProbe(2, startupProbe);
         try (RaftClient client = RaftClient.connect(url(0))) {
