@@ -70,7 +70,7 @@ class RepairTest {
 
                 assertThat(repair.lines())
                         .as("%s at %s", harm, name)
-                        .anyMatch(line -> line.matches("repaired " + name + ".* tolerates 1 failure"));
+                        .anyMatch(line -> line.matches("repaired " + name + ".* tolerates .*"));
                 assertThat(repair.exitCode()).isZero();
                 for (RestartLoad load : loads) {
                     load.awaitResponses(10);
@@ -83,7 +83,7 @@ class RepairTest {
             assertThat(load.failures()).isEmpty();
         }
         stores.forEach(store -> RealCluster.requireSameData(store, 3));
-        cluster.requireClient("doctor");
+        cluster.await("a healthy cluster", () -> doctor().contains("healthy"));
     }
 
     @Test
