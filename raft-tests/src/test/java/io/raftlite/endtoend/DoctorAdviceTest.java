@@ -110,15 +110,14 @@ class DoctorAdviceTest {
     }
 
     @Test
-    void a_node_that_has_lost_its_disk_is_replaced() throws Exception {
+    void a_node_that_has_lost_its_disk_is_repaired() throws Exception {
         cluster.process("C").kill();
         doctor("problem: C (" + cluster.url("C") + ") does not respond", 1);
         cluster.wipe("C");
         start("C");
 
         String advice = doctor("has lost its data", 1);
-        cluster.process("C").kill();
-        assertThat(advice).contains("raft-node --groups --zone zone-C ");
+        assertThat(advice).contains("raft-client members repair C");
         followAdvice(advice);
 
         assertHealthy();
