@@ -410,6 +410,11 @@ public final class Raft {
         }
     }
 
+    /** Sets whether the state machine works on a query. It applies nothing meanwhile, which is no fault of this server. */
+    public void querying(boolean isQuerying) {
+        server.stalls().querying(isQuerying);
+    }
+
     /**
      * Ends an iteration of the driver's loop: returns the work that has resulted from the events since the last call,
      * and sends the collected messages.

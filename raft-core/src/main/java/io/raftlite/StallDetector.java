@@ -28,6 +28,7 @@ final class StallDetector {
     private int steps;
 
     private long asideUntilNanos;
+    private boolean isQuerying;
 
     /** The last leader that has handed over to this server, and its term. */
     private NodeId predecessor = NodeId.NONE;
@@ -48,6 +49,7 @@ final class StallDetector {
     StallDetector copy(Server copyOfServer) {
         StallDetector copy = new StallDetector(copyOfServer, commit.copy(), apply.copy());
         copy.steps = steps;
+        copy.isQuerying = isQuerying;
         copy.predecessor = predecessor;
         copy.predecessorTerm = predecessorTerm;
         copy.asideUntilNanos = asideUntilNanos;
@@ -57,6 +59,18 @@ final class StallDetector {
     void update(long now) {
         commit.update(server.commitIndex(), server.role().expectedCommitIndex(), now);
         apply.update(server.cursor().appliedIndex(), server.commitIndex(), now);
+    }
+
+    void querying(boolean isRunning) {
+        isQuerying = isRunning;
+    }
+
+    /**
+     * Returns for how long a running query may postpone a handover; 0 if none runs. With the default timeouts it is 10 s, so a client
+     * that retries has a successor within 15 s.
+     */
+    long queryTimeoutNanos() {
+        return isQuerying ? timeoutNanos * 5 / 2 : 0;
     }
 
     Lag commit() {

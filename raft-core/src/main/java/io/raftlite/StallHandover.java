@@ -11,6 +11,8 @@ import java.util.function.Predicate;
  *   apply    a voter has applied what this leader has not, and the leader has needed twice as long by now
  *   commit   a majority responds to heartbeats, but the entries for it are lost again and again
  * </pre>
+ *
+ * <p>Only the leader runs a query, so a slow one is no such evidence. It postpones the handover for a limited time.
  */
 final class StallHandover {
 
@@ -25,6 +27,9 @@ final class StallHandover {
 
     private long overtakenNanos = NEVER;
 
+    /** For how long after that the queries of the round excuse this leader. */
+    private long excusedNanos;
+
     StallHandover(Server server, Replication replication, long leadsSinceNanos) {
         this.server = server;
         this.replication = replication;
@@ -35,6 +40,7 @@ final class StallHandover {
         StallHandover copy = new StallHandover(copyOfServer, copyOfReplication, leadsSinceNanos);
         copy.overtakenIndex = overtakenIndex;
         copy.overtakenNanos = overtakenNanos;
+        copy.excusedNanos = excusedNanos;
         return copy;
     }
 
@@ -62,9 +68,15 @@ final class StallHandover {
         if (overtakenNanos == NEVER || overtakenIndex != apply.targetIndex()) {
             overtakenIndex = apply.targetIndex();
             overtakenNanos = now;
+            excusedNanos = 0;
         }
         long behindNanos = now - overtakenNanos;
-        boolean isMuchSlower = behindNanos >= server.stalls().leaderTimeoutNanos() && 2 * behindNanos >= waitedNanos;
+        long timeoutNanos = server.stalls().leaderTimeoutNanos();
+        // After a query, the state machine needs a moment for the entries that have waited behind it.
+        excusedNanos = Math.max(
+                excusedNanos,
+                Math.min(behindNanos + timeoutNanos, server.stalls().queryTimeoutNanos()));
+        boolean isMuchSlower = behindNanos >= Math.max(timeoutNanos, excusedNanos) && 2 * behindNanos >= waitedNanos;
         return isMuchSlower ? ahead : Optional.empty();
     }
 

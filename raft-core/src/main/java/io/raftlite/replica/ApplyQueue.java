@@ -46,6 +46,7 @@ final class ApplyQueue {
 
     private final WaitingCommands commands = new WaitingCommands();
     private final WaitingReads reads = new WaitingReads();
+    private final RunningQueries queries = new RunningQueries();
     private long givenToApplier;
 
     /** The index to which the log jumps from the state that the applier has; 0 if there is no jump. */
@@ -56,7 +57,7 @@ final class ApplyQueue {
 
     private long loadingTo;
     private long loads;
-    private boolean serving;
+    private long appliedIndex;
     private Sessions.Usage usage = new Sessions.Usage(0, 0, 0);
     private int restores;
     private Optional<Ready.Apply> deferred = Optional.empty();
@@ -232,10 +233,15 @@ final class ApplyQueue {
             requests.remove(request.id());
             proposals.applied(request.id());
         }
-        raft.applied(last);
+        reportApplied(last);
         if (last == givenToApplier && last < loadingTo) {
             load(last + 1);
         }
+    }
+
+    private void reportApplied(long index) {
+        appliedIndex = index;
+        raft.applied(index);
     }
 
     /** Installs a snapshot in the state machine, which is now the base of the log. */
@@ -268,7 +274,7 @@ final class ApplyQueue {
                 throw new Applier.ApplyFailedException(snapshot.last(), unreadable);
             }
             applier.jumpTo(snapshot.index());
-            workers.loop().execute(() -> raft.applied(snapshot.index()));
+            workers.loop().execute(() -> reportApplied(snapshot.index()));
         });
     }
 
@@ -289,7 +295,7 @@ final class ApplyQueue {
                 keys.restored(snapshot, recent);
                 usage = remembered;
                 snapshots.restored(content.count());
-                raft.applied(snapshot.index());
+                reportApplied(snapshot.index());
                 restores--;
                 if (restores == 0 && deferred.isPresent()) {
                     Ready.Apply range = deferred.get();
@@ -310,10 +316,20 @@ final class ApplyQueue {
      * that index.
      */
     void serveReads() {
-        if (!serving && reads.hasUpTo(givenToApplier)) {
-            serving = true;
-            serve(new ArrayDeque<>(reads.takeUpTo(givenToApplier)));
+        if (queries.isEmpty() && reads.hasUpTo(givenToApplier)) {
+            List<Requests.Open> ready = reads.takeUpTo(givenToApplier);
+            queries.begin(ready, givenToApplier);
+            serve(new ArrayDeque<>(ready));
         }
+        raft.querying(isQuerying());
+    }
+
+    boolean isQuerying() {
+        return queries.haveBegun(appliedIndex);
+    }
+
+    RunningQueries queries() {
+        return queries;
     }
 
     /**
@@ -341,7 +357,9 @@ final class ApplyQueue {
             Executor completer = results.needsCompleter() ? workers.completer() : Runnable::run;
             Runnable complete = results.take();
             workers.loop().execute(() -> {
-                serving = hasMore;
+                if (!hasMore) {
+                    queries.end();
+                }
                 served.forEach(requests::remove);
             });
             completer.execute(() -> {

@@ -17,6 +17,7 @@ import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * so a simulation can run the production code.
  *
  * <p>Every request has a future, which ends with a result or a {@link RaftException}, at the latest {@link
- * RaftConfig#requestTimeout} after it was proposed or asked. Only snapshots have no such limit.
+ * RaftConfig#requestTimeout} after it was proposed or asked. Only snapshots have no such limit, and {@linkplain
+ * #prolongQueries running queries} may have a longer one.
  */
 public final class Replica {
     /**
@@ -633,6 +635,10 @@ public final class Replica {
         commits.tick(now);
         submissions.expire(now);
         Requests.Open oldest = requests.oldest();
+        if (oldest != null && oldest.deadlineNanos() <= now && queue.isQuerying()) {
+            queue.queries().prolong(requests, now, deadlineNanos());
+            oldest = requests.oldest();
+        }
         while (oldest != null && oldest.deadlineNanos() <= now) {
             requests.remove(oldest.id());
             raft.expire(oldest.id());
@@ -683,6 +689,16 @@ public final class Replica {
     /** Returns the current status; a halted server neither leads nor follows. */
     public Status status() {
         return halted == null ? raft.status() : HaltedStatus.of(raft.status());
+    }
+
+    /** Lets a query that the state machine has begun take about this much longer than {@link RaftConfig#requestTimeout}. */
+    public void prolongQueries(Duration longer) {
+        queue.queries().allow(longer);
+    }
+
+    /** Returns whether the state machine works on a query, as far as this thread knows. */
+    public boolean isQuerying() {
+        return halted == null && queue.isQuerying();
     }
 
     /** See {@link Raft#stalls}. */

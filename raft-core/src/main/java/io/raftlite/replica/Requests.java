@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The open requests of a replica, in the order of their arrival, which is also that of their ids and deadlines. */
+/** The open requests of a replica, in the order of their deadlines. */
 final class Requests {
     /** A query, which runs on the applier's thread. */
     @FunctionalInterface
@@ -67,6 +67,14 @@ final class Requests {
             commands--;
         }
         return request;
+    }
+
+    /** Gives an open request the deadline of a new one. */
+    void prolong(long id, long deadlineNanos) {
+        Open request = open.remove(id);
+        if (request != null) {
+            open.put(id, new Open(id, request.future, request.task, request.minIndex, deadlineNanos));
+        }
     }
 
     /** Returns the request that expires first; null if there is none. */

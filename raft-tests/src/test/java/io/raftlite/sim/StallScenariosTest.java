@@ -6,6 +6,7 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Stall;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
@@ -65,6 +66,56 @@ class StallScenariosTest {
         cluster.await(submit(cluster.awaitLeader(), 10));
         cluster.run(Duration.ofSeconds(60));
         assertThat(stalls(first)).isEmpty();
+    }
+
+    /** Blocks the leader's state machine with one query, behind which a write waits. */
+    private void queryFor(Duration time) {
+        first.slowMachine(time.toNanos());
+        var unused = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+        cluster.run(Duration.ofMillis(50));
+        first.slowMachine(0);
+        var unusedWrite = submit(first, 10);
+    }
+
+    @Test
+    void a_leader_stays_during_a_slow_query_and_afterwards() {
+        long term = first.status().term();
+        queryFor(Duration.ofSeconds(9));
+
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(cluster.awaitLeader().status().term()).isEqualTo(term);
+        assertThat(stalls(first)).isEmpty();
+    }
+
+    @Test
+    void a_query_that_hangs_postpones_the_handover_for_ten_seconds() {
+        queryFor(Duration.ofHours(1));
+
+        cluster.run(Duration.ofSeconds(9));
+        assertThat(first.isLeader()).isTrue();
+        cluster.run(Duration.ofSeconds(3));
+
+        assertThat(cluster.awaitLeader()).isNotSameAs(first);
+    }
+
+    @Test
+    void a_running_query_outlasts_the_request_timeout_only_for_the_allowed_time() {
+        Simulation single = Simulation.of(1).start();
+        SimServer server = single.awaitLeader();
+        single.awaitCalm();
+        server.perform(replica -> replica.prolongQueries(Duration.ofSeconds(10)), () -> "a test allows it", 0);
+        server.slowMachine(HOUR_NANOS);
+        CompletableFuture<Applied> running = server.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+        single.run(Duration.ofSeconds(1));
+        CompletableFuture<Applied> waiting = server.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+
+        single.run(Duration.ofSeconds(10));
+        assertThat(waiting).isCompletedExceptionally();
+        assertThat(running).isNotDone();
+        single.run(Duration.ofSeconds(10));
+
+        assertThat(running).isCompletedExceptionally();
     }
 
     @Test
