@@ -3,9 +3,11 @@ package io.raftlite.node.cluster;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
+import io.raftlite.common.Durations;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.engine.LeaderPin;
 import io.raftlite.node.group.RunningGroup;
+import io.raftlite.node.host.LeadershipBackOff;
 import io.raftlite.node.host.LeadershipDrain;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.threads.SerialTask;
@@ -36,6 +38,8 @@ final class LeaderBalancer implements AutoCloseable {
 
     private final Collection<RunningGroup> groups;
     private final LeadershipDrain drain;
+    private final LeadershipBackOff backOff;
+    private final String name;
     private final SerialTask task;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
     /** How many attempts in a row have failed, and when the next one may begin. */
@@ -47,9 +51,10 @@ final class LeaderBalancer implements AutoCloseable {
     LeaderBalancer(NodeHost host, Collection<RunningGroup> groups) {
         this.groups = groups;
         this.drain = host.drain();
+        this.backOff = host.leadershipBackOff();
+        this.name = host.config().name();
         boolean mayLead = host.config().settings().priority() == RaftConfig.MAX_PRIORITY;
-        this.task = host.checks()
-                .add(host.config().name() + " [LEADER] the spread of leaders", () -> mayLead, this::balance);
+        this.task = host.checks().add(name + " [LEADER] the spread of leaders", () -> mayLead, this::balance);
     }
 
     /** Delays balancing when a group starts: more may follow, so the fair share is unknown, and the node is busy. */
@@ -58,7 +63,15 @@ final class LeaderBalancer implements AutoCloseable {
     }
 
     private synchronized void balance() {
-        if (!task.isEnded() && last.isDone() && System.nanoTime() - nextNanos >= 0) {
+        long now = System.nanoTime();
+        if (!backOff.isOver(now)) {
+            long led = groups.stream().filter(group -> status(group).isLeader()).count();
+            backOff.settle(led, now)
+                    .ifPresent(wait -> logger.warn(
+                            "{} [LEADER] has lost its leaderships again, and takes none back for {}; look for pauses of its process or network",
+                            name,
+                            Durations.format(wait)));
+        } else if (!task.isEnded() && last.isDone() && now - nextNanos >= 0) {
             next().filter(group -> drain.takesLeadership()).ifPresent(this::take);
         }
     }

@@ -332,10 +332,21 @@ public final class Engine implements ReplicaInternals {
         to.publish(status);
         if (isElected) {
             host.elected();
+        } else if (isDeposed(before, status)) {
+            host.deposed();
         }
     }
 
+    /** Returns whether a leader has lost its place without a transfer, and without its removal. */
+    private static boolean isDeposed(Status before, Status now) {
+        return before.isLeader()
+                && !now.isLeader()
+                && before.transferTarget().isNone()
+                && now.configuration().isVoter(now.self());
+    }
+
     private void publishConditions(Status status) {
+        isQuerying = replica.isQuerying();
         Set<Stall> current = replica.stalls();
         if (!current.equals(stalls)) {
             stalls = current;

@@ -61,6 +61,9 @@ public interface EngineHost {
     /** Called when this node has become the leader of a group. */
     void elected();
 
+    /** Called when this node has lost a leadership against its will; must not block. */
+    void deposed();
+
     /** Called when a group here begins or ends a stall; must not block. */
     void stallsChanged();
 

@@ -111,6 +111,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
     private final PeriodicChecks checks;
     private final GroupChecks groupChecks;
     private final LeadershipDrain drain;
+    private final LeadershipBackOff leadershipBackOff = new LeadershipBackOff();
     private final NodeRecovery recovery;
 
     /** The nodes in the settings of the groups that have had a committed log here since the start. */
@@ -300,6 +301,15 @@ public final class NodeHost implements EngineHost, AutoCloseable {
     @Override
     public void elected() {
         drain.elected();
+    }
+
+    @Override
+    public void deposed() {
+        leadershipBackOff.deposed(System.nanoTime());
+    }
+
+    public LeadershipBackOff leadershipBackOff() {
+        return leadershipBackOff;
     }
 
     /**
