@@ -146,7 +146,8 @@ final class LeaderRequest implements Attempt.Reply {
         currentNode = node;
         begunNanos = System.nanoTime();
         Duration limit = request.attemptTimeout(deadline.left(begunNanos), attemptTimeout);
-        batches.call(node, new Attempt(request, forwarding, Deadline.in(limit, begunNanos), this));
+        Deadline usual = Deadline.in(limit, begunNanos);
+        batches.call(node, new Attempt(request, forwarding, usual, request.mayBeSlow() ? deadline : usual, this));
     }
 
     /** Returns whether the leader is silent, and any other node can serve the request. Its own forwarding is faster. */

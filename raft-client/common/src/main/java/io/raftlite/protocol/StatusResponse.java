@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param memberIncarnation the random number of this member's data; empty before release 1.5
  * @param disk empty if the node keeps its data in memory
  * @param transfers the backups and restores on which the node works; empty for a release that does not count them
+ * @param queryMillis for how long the latest slow query of the state machine has run; empty if none runs
  * @param store empty unless the state machine is the key-value store
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
  * @param commandLevel the version of the commands that the state machine knows
@@ -48,6 +49,7 @@ public record StatusResponse(
         boolean diskFull,
         Optional<Disk> disk,
         OptionalLong transfers,
+        @Omitted OptionalLong queryMillis,
         Optional<String> slow,
         Optional<String> failingTask,
         @Omitted boolean makesBackups,

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param forwards whether the node may forward the request to the leader
  * @param deadline when this attempt times out
+ * @param limit until when a node that works on it may take; see {@link io.raftlite.client.http.AttemptDeadline}
  */
-public record Attempt(ClientRequest request, boolean forwards, Deadline deadline, Reply reply) {
+public record Attempt(ClientRequest request, boolean forwards, Deadline deadline, Deadline limit, Reply reply) {
     /** Receives the result of an attempt, once: a response or a failure, such as an {@link HttpFailure}. */
     public interface Reply {
         void take(@Nullable NodeResponse response, @Nullable Throwable failure);

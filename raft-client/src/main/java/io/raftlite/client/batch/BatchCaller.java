@@ -1,5 +1,6 @@
 package io.raftlite.client.batch;
 
+import io.raftlite.client.http.AttemptDeadline;
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
 import java.net.URI;
@@ -68,7 +69,7 @@ public final class BatchCaller {
                         node,
                         attempt.request(),
                         attempt.path(),
-                        attempt.deadline().left())
+                        new AttemptDeadline(caller, node, attempt.deadline(), attempt.limit()))
                 .whenComplete((response, failure) -> attempt.reply()
                         .take(
                                 response == null || response.each().isEmpty()

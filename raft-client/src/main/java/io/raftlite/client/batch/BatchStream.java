@@ -78,17 +78,17 @@ final class BatchStream {
         socket.write();
     }
 
-    /** Returns when each batch in flight times out. */
+    /** Returns when the deadline of each batch in flight must be checked. */
     synchronized LongStream deadlinesNanos() {
         return List.copyOf(inFlight.values()).stream()
-                .mapToLong(sent -> sent.batch.deadline().atNanos());
+                .mapToLong(sent -> sent.batch.deadline().nextNanos());
     }
 
     /** Fails the batches that have timed out. Their node may be gone without a reset, so later ones use a new connection. */
     void expire() {
         List<SentBatch> late = new ArrayList<>();
         synchronized (this) {
-            inFlight.values().removeIf(sent -> sent.batch.deadline().isOver() && late.add(sent.batch));
+            inFlight.values().removeIf(sent -> sent.batch.deadline().check() && late.add(sent.batch));
             isRetired |= !late.isEmpty();
         }
         if (!late.isEmpty()) {

@@ -139,7 +139,7 @@ final class NodeQueue {
             mayBlock |= stream.append(batch);
         }
         synchronized (this) {
-            batches.forEach(batch -> setTimer(batch.deadline().atNanos()));
+            batches.forEach(batch -> setTimer(batch.deadline().nextNanos()));
         }
         if (mayBlock) {
             caller.execute(() -> finishWrite(stream));

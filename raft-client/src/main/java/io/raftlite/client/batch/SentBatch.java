@@ -1,5 +1,6 @@
 package io.raftlite.client.batch;
 
+import io.raftlite.client.http.AttemptDeadline;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.HttpFailure;
@@ -19,7 +20,7 @@ final class SentBatch {
     private final List<Attempt> attempts;
     private final Runnable resume;
     private final ClientRequest request;
-    private final Deadline deadline;
+    private final AttemptDeadline deadline;
     private @Nullable NodeResponse response;
     private @Nullable Throwable failure;
 
@@ -30,12 +31,14 @@ final class SentBatch {
         this.resume = resume;
         List<ClientRequest> requests = new ArrayList<>(attempts.size());
         Deadline urgent = attempts.get(0).deadline();
+        Deadline limit = attempts.get(0).limit();
         for (Attempt attempt : attempts) {
             requests.add(attempt.request());
-            urgent = attempt.deadline().atNanos() - urgent.atNanos() < 0 ? attempt.deadline() : urgent;
+            urgent = urgent.orEarlier(attempt.deadline());
+            limit = limit.orEarlier(attempt.limit());
         }
         this.request = ClientRequest.batchOf(requests);
-        this.deadline = urgent;
+        this.deadline = new AttemptDeadline(destination.caller(), destination.node(), urgent, limit);
     }
 
     Destination destination() {
@@ -48,7 +51,7 @@ final class SentBatch {
     }
 
     /** Returns the deadline of the most urgent command. */
-    Deadline deadline() {
+    AttemptDeadline deadline() {
         return deadline;
     }
 
@@ -76,8 +79,7 @@ final class SentBatch {
     private SentBatch send() {
         try {
             return end(
-                    destination.caller().callBlocking(destination.node(), request, destination.path(), deadline.left()),
-                    null);
+                    destination.caller().callBlocking(destination.node(), request, destination.path(), deadline), null);
         } catch (Throwable reason) {
             // Each command must fail with any error, and the next batch must be sent.
             return end(null, reason);

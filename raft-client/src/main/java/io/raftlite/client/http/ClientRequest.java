@@ -112,6 +112,11 @@ public record ClientRequest(
         return content.isPresent() && target() != Target.NODE;
     }
 
+    /** Returns whether this is a query for the state machine of an application, which may take any time. */
+    public boolean mayBeSlow() {
+        return !isWrite && pathAndQuery.startsWith(MACHINE_READ);
+    }
+
     /** Returns the component that serves this request. */
     public Target target() {
         if (pathAndQuery.startsWith(MACHINE)) {

@@ -20,6 +20,10 @@ public record Deadline(Duration timeout, long atNanos) {
         return Duration.ofNanos(Math.max(0, atNanos - nowNanos));
     }
 
+    public Deadline orEarlier(Deadline other) {
+        return other.atNanos - atNanos < 0 ? other : this;
+    }
+
     public boolean isOver() {
         return left().isZero();
     }

@@ -10,6 +10,7 @@ import io.raftlite.protocol.Forwarding;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.StreamFrames;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -99,6 +101,32 @@ public final class HttpCaller implements AutoCloseable {
     private final class Progress extends EventListener {
         private volatile boolean isSent;
         private volatile boolean isLate;
+        private volatile boolean hasTimedOut;
+        private volatile @Nullable Future<?> nextCheck;
+
+        /** Cancels a call at a deadline that may move, which OkHttp's own timeout cannot. */
+        private void follow(Call call, AttemptDeadline deadline) {
+            hasTimedOut = deadline.check();
+            if (hasTimedOut) {
+                call.cancel();
+            } else {
+                Duration pause = Duration.ofNanos(deadline.nextNanos() - System.nanoTime());
+                nextCheck = Timer.OF_CLIENTS.schedule(pause, () -> follow(call, deadline));
+            }
+        }
+
+        @Override
+        public void callEnd(Call call) {
+            Future<?> check = nextCheck;
+            if (check != null) {
+                check.cancel(false);
+            }
+        }
+
+        @Override
+        public void callFailed(Call call, IOException cause) {
+            callEnd(call);
+        }
 
         @Override
         public void secureConnectStart(Call call) {
@@ -258,16 +286,21 @@ public final class HttpCaller implements AutoCloseable {
 
     /** Sends a GET; the future may fail with an {@link HttpFailure}. */
     public CompletableFuture<NodeResponse> get(URI node, String pathAndQuery, Duration callTimeout) {
-        return call(node, ClientRequest.get(pathAndQuery), pathAndQuery, callTimeout);
+        return call(node, ClientRequest.get(pathAndQuery), pathAndQuery, fixed(node, callTimeout));
+    }
+
+    private AttemptDeadline fixed(URI node, Duration callTimeout) {
+        Deadline deadline = Deadline.in(callTimeout);
+        return new AttemptDeadline(this, node, deadline, deadline);
     }
 
     /** Sends a request to the given path, which may have a parameter against forwarding. */
     public CompletableFuture<NodeResponse> call(
-            URI node, ClientRequest clientRequest, String pathAndQuery, Duration callTimeout) {
+            URI node, ClientRequest clientRequest, String pathAndQuery, AttemptDeadline deadline) {
         CompletableFuture<NodeResponse> result = new CompletableFuture<>();
         Runnable task = () -> {
             try {
-                result.complete(callBlocking(node, clientRequest, pathAndQuery, callTimeout));
+                result.complete(callBlocking(node, clientRequest, pathAndQuery, deadline));
             } catch (HttpFailure failure) {
                 result.completeExceptionally(failure);
             }
@@ -279,14 +312,14 @@ public final class HttpCaller implements AutoCloseable {
             // The caller waits for it anyway, and waking another thread takes time.
             task.run();
         } else {
-            enqueue(node, clientRequest, prepare(request(node, pathAndQuery), clientRequest, callTimeout), result);
+            enqueue(node, clientRequest, prepare(request(node, pathAndQuery), clientRequest, deadline), result);
         }
         return result;
     }
 
     /** Sends a long poll on a thread of its own. Canceling the future closes the connection. */
     public CompletableFuture<NodeResponse> poll(URI node, ClientRequest clientRequest, Duration callTimeout) {
-        Call call = prepare(request(node, clientRequest.pathAndQuery()), clientRequest, callTimeout);
+        Call call = prepare(request(node, clientRequest.pathAndQuery()), clientRequest, fixed(node, callTimeout));
         CompletableFuture<NodeResponse> result = new CompletableFuture<>();
         var unused = result.whenComplete((response, failure) -> {
             if (result.isCancelled()) {
@@ -323,7 +356,7 @@ public final class HttpCaller implements AutoCloseable {
         Progress progress = progress(call);
         IOException reason = progress.isLate
                 ? new IOException("earlier requests had no response in time, and this one was not sent", cause)
-                : cause;
+                : progress.hasTimedOut ? new InterruptedIOException("timeout") : cause;
         return new HttpFailure(reason, progress.isSent);
     }
 
@@ -348,12 +381,12 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     /** Sends a request to the given path, and waits for the response. */
-    public NodeResponse callBlocking(URI node, ClientRequest clientRequest, String pathAndQuery, Duration callTimeout)
-            throws HttpFailure {
+    public NodeResponse callBlocking(
+            URI node, ClientRequest clientRequest, String pathAndQuery, AttemptDeadline deadline) throws HttpFailure {
         if (isClosed()) {
             throw new HttpFailure(new IOException("the client is closed"), false);
         }
-        Call call = prepare(request(node, pathAndQuery), clientRequest, callTimeout);
+        Call call = prepare(request(node, pathAndQuery), clientRequest, deadline);
         try {
             return read(node, clientRequest, call.execute());
         } catch (IOException cause) {
@@ -361,7 +394,7 @@ public final class HttpCaller implements AutoCloseable {
         }
     }
 
-    private Call prepare(Request.Builder request, ClientRequest clientRequest, Duration callTimeout) {
+    private Call prepare(Request.Builder request, ClientRequest clientRequest, AttemptDeadline deadline) {
         clientRequest
                 .content()
                 .ifPresentOrElse(
@@ -373,7 +406,10 @@ public final class HttpCaller implements AutoCloseable {
         }
         clientRequest.incarnation().ifPresent(own -> own.addHeaderTo(request));
         Call call = client.newCall(request.build());
-        call.timeout().timeout(Math.max(1, callTimeout.toMillis()), TimeUnit.MILLISECONDS);
+        call.timeout().timeout(Math.max(1, deadline.leftAtMost().toMillis()), TimeUnit.MILLISECONDS);
+        if (deadline.mayMove()) {
+            progress(call).follow(call, deadline);
+        }
         return call;
     }
 

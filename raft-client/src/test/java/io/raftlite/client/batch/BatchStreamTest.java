@@ -84,9 +84,10 @@ class BatchStreamTest {
                 response != null
                         ? String.valueOf(response.status())
                         : ((HttpFailure) failure).sent() ? "unknown" : "not sent");
+        Deadline deadline = Deadline.in(timeout);
         batches.call(
                 Endpoint.group(url, group),
-                new Attempt(ClientRequest.command(command), true, Deadline.in(timeout), reply));
+                new Attempt(ClientRequest.command(command), true, deadline, deadline, reply));
         return outcome;
     }
 

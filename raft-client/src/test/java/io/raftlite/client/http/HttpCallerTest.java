@@ -64,8 +64,9 @@ class HttpCallerTest {
         try (HttpCaller caller =
                 new HttpCaller(Duration.ofSeconds(30), endpoints(node.toString()), FakeNode.noSecurity())) {
             ClientRequest write = ClientRequest.command("INCR n");
+            Deadline deadline = Deadline.in(Duration.ofSeconds(30));
 
-            assertThat(caller.call(node, write, "/submit", Duration.ofSeconds(30))
+            assertThat(caller.call(node, write, "/submit", new AttemptDeadline(caller, node, deadline, deadline))
                             .join()
                             .status())
                     .isEqualTo(503);

@@ -48,10 +48,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ import org.slf4j.LoggerFactory;
  * peers.
  */
 public final class Engine implements ReplicaInternals {
+    private static final long SLOW_QUERY_MILLIS = 100;
     private static final Logger logger = LoggerFactory.getLogger(Engine.class);
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -102,6 +105,7 @@ public final class Engine implements ReplicaInternals {
     private boolean defersSnapshots;
     private final Duration stallTimeout;
     private volatile Set<Stall> stalls = Set.of();
+    private volatile boolean isQuerying;
 
     /** Since when this member has known no leader; empty while it knows one. */
     private volatile OptionalLong leaderlessSinceNanos = OptionalLong.empty();
@@ -206,6 +210,7 @@ public final class Engine implements ReplicaInternals {
         bootstrap.start(member.bootstrap());
         replica.useBackupIndex(machine.restorable()::backupIndex);
         replica.limitPriority(priorityLimit());
+        replica.prolongQueries(DatabaseQueries.TIMEOUT);
         if (isOnlyFounder) {
             replica.markOnlyFounder();
         }
@@ -329,6 +334,7 @@ public final class Engine implements ReplicaInternals {
         publishConditions(status);
         meters.afterStep(status, System.nanoTime());
         boolean isElected = pin.follow(status) && status.isLeader();
+        Status before = to.published();
         to.publish(status);
         if (isElected) {
             host.elected();
@@ -374,6 +380,15 @@ public final class Engine implements ReplicaInternals {
     /** Returns how long the current command, query or snapshot has occupied the state machine. */
     public long applierBusyNanos() {
         return applier.busyNanos();
+    }
+
+    /** Returns for how long the latest slow query has run; empty if none runs. */
+    public OptionalLong slowQueryMillis() {
+        return queries.map(DatabaseQueries::runningNanos)
+                .orElseGet(() -> LongStream.of(isQuerying ? applier.busyNanos() : 0))
+                .map(TimeUnit.NANOSECONDS::toMillis)
+                .filter(millis -> millis >= SLOW_QUERY_MILLIS)
+                .min();
     }
 
     /** Returns how long this member has known no leader; 0 if it knows one. */

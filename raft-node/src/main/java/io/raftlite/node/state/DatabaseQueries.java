@@ -7,12 +7,15 @@ import io.raftlite.replica.DurableStateMachine.View;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +29,16 @@ public final class DatabaseQueries {
     private static final int MAX_VIEWS = 8;
     private static final int MAX_WAITING = 16_384;
 
-    /** Far longer than the timeout of other requests, because a slow query delays nothing else. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** Far longer than the timeout of other requests, because a client would only begin a slow query again. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private record Query(ByteBuffer bytes, long askedMillis, Applied confirmed, CompletableFuture<Applied> result) {}
 
     private final NodeDatabase database;
     private final Executor background;
+
+    /** When the running query of each thread has begun. */
+    private final Map<Thread, Long> begunNanos = new ConcurrentHashMap<>();
 
     // Guarded by this object.
     private final Queue<Query> waiting = new ArrayDeque<>();
@@ -111,10 +117,17 @@ public final class DatabaseQueries {
         return waiting.isEmpty() || waiting.element().confirmed.index() > index ? null : waiting.remove();
     }
 
-    private static void execute(Query query, View view, long index, long timeMillis) {
+    /** Returns for how long each running query has run. */
+    public LongStream runningNanos() {
+        long now = System.nanoTime();
+        return begunNanos.values().stream().mapToLong(begun -> now - begun);
+    }
+
+    private void execute(Query query, View view, long index, long timeMillis) {
         if (query.result.isDone()) {
             return;
         }
+        begunNanos.put(Thread.currentThread(), System.nanoTime());
         try {
             ByteBuffer found = Objects.requireNonNull(
                     view.query(timeMillis, query.bytes.slice().asReadOnlyBuffer()), "query returned null");
@@ -123,6 +136,8 @@ public final class DatabaseQueries {
             query.result.complete(new Applied(copy.flip(), index, query.confirmed.term()));
         } catch (Exception | Error failure) {
             fail(query, failure);
+        } finally {
+            begunNanos.remove(Thread.currentThread());
         }
     }
 

@@ -1,0 +1,60 @@
+package io.raftlite.client.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.client.FakeNode;
+import io.raftlite.client.RaftClient;
+import io.raftlite.protocol.StatusResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A query gets no response at the first of two nodes. */
+class AttemptDeadlineTest {
+    private static final String READ = "/api/v1/machine/read";
+
+    private final FakeNode first = new FakeNode().silentFor(READ);
+    private final FakeNode second = new FakeNode().silentFor(READ);
+    private final RaftClient client = RaftClient.builder()
+            .endpoints(List.of(first.url(), second.url()))
+            .timeout(Duration.ofMinutes(1))
+            .attemptTimeout(Duration.ofMillis(3_000))
+            .build();
+
+    @AfterEach
+    void close() {
+        client.close();
+        first.close();
+        second.close();
+    }
+
+    private static FakeNode.Response status(String fields) {
+        return new FakeNode.Response(200, "{\"id\":\"A\"" + fields + "}");
+    }
+
+    @Test
+    void a_node_is_left_only_when_it_no_longer_works_on_the_query() throws Exception {
+        first.on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""));
+
+        var unused = client.read(ByteBuffer.allocate(1));
+        second.awaitSilenced();
+
+        assertThat(first.received(StatusResponse.PATH)).hasSize(2);
+        assertThat(first.received(READ)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",\"queryMillis\":3600000"})
+    void a_node_is_left_if_it_runs_no_query_or_an_earlier_one(String fields) throws Exception {
+        first.on(StatusResponse.PATH, status(fields));
+
+        var unused = client.read(ByteBuffer.allocate(1));
+        second.awaitSilenced();
+
+        assertThat(first.received(StatusResponse.PATH)).hasSizeLessThan(2);
+    }
+}
