@@ -1,6 +1,7 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.Examination;
 import io.raftlite.client.RaftClient;
@@ -10,12 +11,15 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -199,10 +203,13 @@ class HalfFailuresTest {
 
             row.inject.on(this);
             long sinceNanos = System.nanoTime();
-            // Some faults begin only with the work for the first write.
+            // Some faults begin only with the work for the first write, so it matters where that enters.
+            if (hasGroups) {
+                write();
+            }
+            writeThrough(cluster.otherThan(victim));
             write();
-            write();
-            System.out.println(title + ": two writes took " + (System.nanoTime() - sinceNanos) / 1_000_000 + " ms");
+            System.out.println(title + ": the writes took " + (System.nanoTime() - sinceNanos) / 1_000_000 + " ms");
 
             if (row.isUnready) {
                 cluster.await("it to be unready", () -> writes() && !cluster.isReady(victim));
@@ -223,6 +230,22 @@ class HalfFailuresTest {
 
         private long write() {
             return counts.submit(COMMAND).join();
+        }
+
+        /** Retries at one node, as a plain HTTP client behind a load balancer does. */
+        private void writeThrough(String name) {
+            String key = UUID.randomUUID().toString();
+            await("a write through " + name)
+                    .atMost(RunningProcess.LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreException(HttpTimeoutException.class)
+                    .until(() -> cluster.post(
+                                            name,
+                                            path + "/api/v1/machine/submit",
+                                            HttpRequest.BodyPublishers.ofString(COMMAND),
+                                            key)
+                                    .statusCode()
+                            == 200);
         }
 
         private boolean writes() {

@@ -30,6 +30,9 @@ final class HttpNetwork implements Network, AutoCloseable {
 
     private static final long CLOSE_SECONDS = 2;
 
+    /** Fills whole packets, as a forwarded write does. It is a header, because a node responds before it reads a body. */
+    private static final String PROBE_PADDING = "x".repeat(4_000);
+
     private final String name;
     private final Timer timer = new Timer("raft-http-timer");
     private final ExecutorService threads;
@@ -116,6 +119,7 @@ final class HttpNetwork implements Network, AutoCloseable {
                 .build()
                 .newCall(PeerRequests.request(address, CallHandler.PATH)
                         .header("Connection", "close")
+                        .header("Raft-Padding", PROBE_PADDING)
                         .build());
         return CompletableFuture.supplyAsync(() -> isAccepted(call), threads);
     }

@@ -240,7 +240,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
                         : CompletableFuture.failedFuture(new RaftException.Rejected(
                                 RaftException.Rejected.Reason.CONFLICT,
                                 engine.name(transfer.target())
-                                        + " accepts no connections: start it, or check its port and firewall")));
+                                        + " accepts no connections: start it, or check its port, firewall and MTU")));
     }
 
     /** Sends the {@link LeaderPin} to the new leader, once. */

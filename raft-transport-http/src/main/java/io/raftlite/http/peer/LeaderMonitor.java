@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reports a leader that accepts no new connections; see {@link io.raftlite.Raft#unreachable}. It probes the leader only
+ * Reports a leader that accepts no new connections, or gets no large packets; see {@link io.raftlite.Raft#unreachable}. It probes the leader only
  * after a request to it has failed, or after another member has asked for a pre-vote, perhaps for the same reason. So a
  * healthy cluster sends no probes. Thread-safe.
  */
