@@ -3,6 +3,7 @@ package io.raftlite.client;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
@@ -11,7 +12,7 @@ import java.util.function.LongConsumer;
 record ClientSettings(
         List<URI> endpoints,
         Duration timeout,
-        Duration attemptTimeout,
+        Optional<Duration> attemptTimeout,
         Duration maxBlock,
         boolean sessions,
         LongConsumer listener,

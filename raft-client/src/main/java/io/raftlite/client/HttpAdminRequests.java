@@ -19,10 +19,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Sends the requests of an administrator through the connections of a client. */
-record HttpAdminRequests(RaftClient client, ClientContext cluster) implements AdminRequests {
+record HttpAdminRequests(RaftClient client, ClientContext cluster, Optional<Duration> attemptTimeout)
+        implements AdminRequests {
     @Override
     public Duration timeout() {
         return cluster.timeout();
+    }
+
+    @Override
+    public Duration surveyTimeout(Duration usual) {
+        return AdminRequests.super.surveyTimeout(
+                attemptTimeout.filter(chosen -> chosen.compareTo(usual) > 0).orElse(usual));
     }
 
     @Override

@@ -63,6 +63,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftClient implements AutoCloseable {
 
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+
     private final ClientSettings settings;
     private final BatchCaller batches;
     private final HttpCaller caller;
@@ -96,8 +98,9 @@ public final class RaftClient implements AutoCloseable {
         this.batches = connections.apply(endpoints);
         this.caller = batches.caller();
         // There must be time for another attempt.
-        Duration attemptTimeout =
-                Durations.min(settings.attemptTimeout(), timeout.multipliedBy(3).dividedBy(4));
+        Duration attemptTimeout = Durations.min(
+                settings.attemptTimeout().orElse(ATTEMPT_TIMEOUT),
+                timeout.multipliedBy(3).dividedBy(4));
         LeaderCaller leader = new LeaderCaller(batches, endpoints, timeout, attemptTimeout, settings.maxBlock());
         ClientFutures calls = new ClientFutures(settings.executor(), caller::isClosed, settings.meter());
         this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
@@ -436,7 +439,7 @@ public final class RaftClient implements AutoCloseable {
     }
 
     AdminRequests adminRequests() {
-        return new HttpAdminRequests(this, cluster);
+        return new HttpAdminRequests(this, cluster, settings.attemptTimeout());
     }
 
     /** Returns how many sessions of this client have expired. */
@@ -531,7 +534,7 @@ public final class RaftClient implements AutoCloseable {
 
         private List<URI> endpoints = List.of();
         private Duration timeout = Duration.ofSeconds(10);
-        private Duration attemptTimeout = Duration.ofSeconds(3);
+        private Optional<Duration> attemptTimeout = Optional.empty();
         private Duration maxBlock = Duration.ZERO;
         private boolean sessions = true;
         private boolean usesOnlyEndpoints;
@@ -571,10 +574,11 @@ public final class RaftClient implements AutoCloseable {
 
         /**
          * Sets how long one node may take before another one is asked, if the request can be repeated; 3 seconds by
-         * default, at most three quarters of the timeout.
+         * default, at most three quarters of the timeout. A node that works on a slow query may take the whole timeout. If it is
+         * set, {@link RaftClient#status} also waits this long for each node, and not only 2 seconds.
          */
         public Builder attemptTimeout(Duration attempt) {
-            attemptTimeout = requireMillis("attemptTimeout", attempt);
+            attemptTimeout = Optional.of(requireMillis("attemptTimeout", attempt));
             return this;
         }
 

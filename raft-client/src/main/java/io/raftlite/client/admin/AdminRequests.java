@@ -12,6 +12,7 @@ import io.raftlite.client.http.HttpFailure;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,6 +34,11 @@ import java.util.function.Supplier;
 public interface AdminRequests extends AutoCloseable {
     /** Returns how long a request may take, including retries. */
     Duration timeout();
+
+    /** Returns how long a survey of all nodes waits for each: {@code usual}, unless the user has chosen a time. */
+    default Duration surveyTimeout(Duration usual) {
+        return Durations.min(timeout(), usual);
+    }
 
     Endpoints endpoints();
 

@@ -12,7 +12,6 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
-import io.raftlite.common.Durations;
 import io.raftlite.placement.Overview;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
@@ -44,7 +43,7 @@ import java.util.stream.Stream;
 /** Lists groups, for {@link ClusterAdmin}. */
 public record GroupRequests(AdminRequests cluster) {
 
-    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(3);
 
     /** Limits node discovery: the first round asks the endpoints, each later one the nodes that responses name. */
     private static final int MAX_ROUNDS = 4;
@@ -63,7 +62,7 @@ public record GroupRequests(AdminRequests cluster) {
     /** Asks each node once for both, because each round waits for the nodes that do not respond. */
     Listing listWithOverview() {
         Set<URI> named = new HashSet<>();
-        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS, MAX_TIMEOUT);
+        Map<URI, GroupsResponse> lists = listAtAllNodes(named, GroupsResponse.DETAILS, USUAL_TIMEOUT);
         named.removeAll(lists.keySet());
         Optional<CatalogResponse> catalog = newestCatalog(lists);
         return new Listing(combine(lists, catalog, named), Overview.of(catalog, lists.values()));
@@ -90,7 +89,7 @@ public record GroupRequests(AdminRequests cluster) {
 
     /** Returns all nodes and groups, with what the {@link io.raftlite.placement.Planner} must know about them. */
     public OverviewResponse overview() {
-        return overview(MAX_TIMEOUT);
+        return overview(USUAL_TIMEOUT);
     }
 
     /** @param timeout after which a node counts as down, unless the client's own timeout is shorter */
@@ -100,7 +99,7 @@ public record GroupRequests(AdminRequests cluster) {
     }
 
     private Map<URI, GroupsResponse> listAtAllNodes(Set<URI> named) {
-        return listAtAllNodes(named, GroupsResponse.PATH, MAX_TIMEOUT);
+        return listAtAllNodes(named, GroupsResponse.PATH, USUAL_TIMEOUT);
     }
 
     /** @param named gets the nodes that the responses name */
@@ -135,7 +134,7 @@ public record GroupRequests(AdminRequests cluster) {
 
     /** A token for some groups may not list them, but the node asks it to name one. */
     private CompletableFuture<Boolean> hasGroups(URI node) {
-        Duration timeout = Durations.min(cluster.timeout(), MAX_TIMEOUT);
+        Duration timeout = cluster.surveyTimeout(USUAL_TIMEOUT);
         return cluster.get(node, GroupsResponse.PATH, timeout)
                 .thenCompose(list -> list.code().equals("forbidden")
                         ? cluster.get(node, StatusResponse.PATH, timeout)
@@ -148,7 +147,7 @@ public record GroupRequests(AdminRequests cluster) {
         cluster.requireOpen();
         Map<URI, CompletableFuture<Optional<NodeResponse>>> responses = new LinkedHashMap<>();
         for (URI node : nodes) {
-            Deadline deadline = Deadline.in(Durations.min(cluster.timeout(), timeout));
+            Deadline deadline = Deadline.in(cluster.surveyTimeout(timeout));
             responses.put(node, get(node, path, deadline).handle((response, failure) -> Optional.ofNullable(response)));
         }
         Map<URI, GroupsResponse> lists = new LinkedHashMap<>();
@@ -163,7 +162,7 @@ public record GroupRequests(AdminRequests cluster) {
         return cluster.get(node, path, deadline.timeout()).exceptionallyCompose(failure -> {
             Duration left = deadline.left();
             boolean isEarlyTimeout =
-                    failure.getCause() instanceof InterruptedIOException && left.compareTo(MAX_TIMEOUT) > 0;
+                    failure.getCause() instanceof InterruptedIOException && left.compareTo(USUAL_TIMEOUT) > 0;
             return isEarlyTimeout ? get(node, path, Deadline.in(left)) : CompletableFuture.failedFuture(failure);
         });
     }

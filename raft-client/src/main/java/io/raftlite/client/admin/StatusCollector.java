@@ -17,7 +17,6 @@ import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.doctor.UnreachableReason;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -43,7 +42,7 @@ public final class StatusCollector {
 
     private static final Duration RECHECK_PAUSE = Duration.ofMillis(1_500);
 
-    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(2);
 
     /** More requests at a time would wait for connections until they time out. */
     static final int AT_A_TIME = 8;
@@ -260,6 +259,6 @@ public final class StatusCollector {
     }
 
     private CompletableFuture<NodeResponse> get(URI node, String path) {
-        return cluster.get(node, path, Durations.min(cluster.timeout(), MAX_TIMEOUT));
+        return cluster.get(node, path, cluster.surveyTimeout(USUAL_TIMEOUT));
     }
 }

@@ -44,7 +44,7 @@ final class DoctorCommand extends Subcommand {
             throw new UsageException(
                     "--force replaces the file of --bundle", "raft-client doctor --bundle FILE --force");
         }
-        CommandContext context = context();
+        CommandContext context = root().asSurvey().open();
         Examination examination = context.admin().examine();
         context.print(json(examination), lines(examination));
         return examination.isHealthy() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
@@ -58,7 +58,7 @@ final class DoctorCommand extends Subcommand {
         if (!force && Files.exists(target) && !Files.isDirectory(target)) {
             throw TargetFile.exists(target);
         }
-        CommandContext context = context();
+        CommandContext context = root().asSurvey().open();
         BugReport report = TargetFile.write(target, force, context.admin()::writeBugReport);
         List<String> lines = new ArrayList<>();
         directories(report.files()).forEach((name, files) -> lines.add("  " + name + "  " + String.join(" ", files)));

@@ -61,7 +61,7 @@ final class GroupsCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        return show(root().openWithoutGroup());
+        return show(root().asSurvey().openWithoutGroup());
     }
 
     /** Prints all groups, and returns the exit code. */

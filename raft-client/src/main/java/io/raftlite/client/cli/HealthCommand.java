@@ -45,7 +45,7 @@ final class HealthCommand extends Subcommand {
     @Override
     public Integer call() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + (wait == null ? 0 : wait.toNanos());
-        CommandContext context = context();
+        CommandContext context = root().asSurvey().open();
         Result result = check(context.client());
         while (!result.isGood && deadlineNanos - System.nanoTime() > 0) {
             Thread.sleep(POLL_MILLIS);

@@ -51,6 +51,8 @@ import picocli.CommandLine.ScopeType;
 final class RaftClientCommand implements Callable<Integer> {
     private static final String TLS_CA = "RAFT_TLS_CA";
 
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
     /** The arguments for which all subcommands must be loaded. */
     private static final Set<String> HELP = Set.of("help", "--help", "-h", CompletionCommand.NAME);
 
@@ -88,6 +90,7 @@ final class RaftClientCommand implements Callable<Integer> {
     private final Terminal terminal;
     private final FastPath fastPath;
     private @Nullable CommandContext opened;
+    private boolean isSurvey;
     private @Nullable Map<String, String> variables;
     private boolean ignoresGroup;
 
@@ -131,7 +134,7 @@ final class RaftClientCommand implements Callable<Integer> {
             paramLabel = "DURATION",
             scope = ScopeType.INHERIT,
             description = "how long a request may take, with every retry [10s]")
-    private Duration timeout = Duration.ofSeconds(10);
+    private @Nullable Duration timeout;
 
     @Option(
             names = "--tls-ca",
@@ -246,6 +249,12 @@ final class RaftClientCommand implements Callable<Integer> {
         return opened == null ? open(false) : opened;
     }
 
+    /** Marks the command as one that asks every node. With {@code --timeout}, its clients wait that long for each. */
+    RaftClientCommand asSurvey() {
+        isSurvey = true;
+        return this;
+    }
+
     /** Creates a client that uses a session, for a long-running command that works on one cluster or group. */
     CommandContext openWithSessions() {
         CommandContext context = open(true);
@@ -268,8 +277,11 @@ final class RaftClientCommand implements Callable<Integer> {
         RaftClient.Builder client = RaftClient.builder()
                 .endpoints(endpoints())
                 .onlyEndpoints(usesOnlyEndpoints())
-                .timeout(fastPath.remaining(timeout))
+                .timeout(fastPath.remaining(timeout == null ? DEFAULT_TIMEOUT : timeout))
                 .sessions(sessions);
+        if (isSurvey && timeout != null) {
+            client.attemptTimeout(timeout);
+        }
         opened = new CommandContext(
                 secure(client),
                 terminal.out(),

@@ -20,7 +20,7 @@ final class StatusCommand extends Subcommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        CommandContext context = context();
+        CommandContext context = root().asSurvey().open();
         ClusterStatus status = context.admin().status();
         if (watch && status.needsGroup()) {
             AllGroups.requireSingleGroup(context);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.client.FakeNode;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,6 +64,14 @@ class PartialViewTest {
                 second, "B", "leader", leader("B", second.url()), 5, member("B", second.url(), "voter", second.url()));
         first.on("/submit", NO_LEADER).on("/api/v1/transfer", NO_LEADER);
         second.on("/submit", FakeNode.ok("OK", 7, 4));
+    }
+
+    @Test
+    void an_explicit_timeout_lets_a_node_take_longer_than_usual() {
+        stubMembers(first, "A", "leader", leader("A", first.url()), 5, member("A", first.url(), "voter", first.url()));
+        first.after(Duration.ofMillis(2_200));
+
+        assertThat(cli.run("health", "--timeout", "1m")).isZero();
     }
 
     @Test
