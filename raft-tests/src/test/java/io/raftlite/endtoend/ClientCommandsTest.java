@@ -68,6 +68,27 @@ class ClientCommandsTest {
         }
     }
 
+    /** Java reads a hosts file for each lookup, and a pipe without a writer never opens. */
+    @Test
+    void a_name_whose_lookup_hangs_is_passed_over() throws Exception {
+        Path hosts = directory.resolve("hosts");
+        assertThat(new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor())
+                .isZero();
+        try (RealCluster cluster = new RealCluster(directory, 1)) {
+            cluster.startReady();
+            List<String> command = Jars.clientCommand();
+            command.add(1, "-Djdk.net.hosts.file=" + hosts);
+            String endpoints = "http://stopped.test:5000," + cluster.url("A").replace("localhost", "127.0.0.1");
+            command.addAll(List.of("-e", endpoints, "set", "x", "1"));
+
+            try (RunningProcess client = RunningProcess.start(directory, command)) {
+                assertThat(client.awaitExit(RunningProcess.LIMIT))
+                        .as(client::text)
+                        .isZero();
+            }
+        }
+    }
+
     private static String done(RealCluster cluster, String... arguments) throws InterruptedException {
         RunningProcess process = cluster.client(arguments);
         assertThat(process.exitCode()).as(process.text()).isZero();

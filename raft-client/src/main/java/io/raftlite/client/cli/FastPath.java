@@ -10,8 +10,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,34 @@ final class FastPath {
     /** A node waits two election timeouts for a leader before it responds that nothing was done. */
     private static final int TIMEOUT_MILLIS = 3_000;
 
+    /** A slower lookup is left to the full client, after the other endpoints. */
+    private static final int LOOKUP_MILLIS = 1_000;
+
+    /** Puts a name into the JVM's cache. A connection's timeout does not cover its lookup, so that runs on a thread of its own. */
+    private static final class Lookup extends Thread {
+        private final String host;
+
+        private Lookup(String host) {
+            this.host = host;
+            setDaemon(true);
+        }
+
+        @Override
+        public void run() {
+            try {
+                InetAddress.getByName(host);
+            } catch (UnknownHostException unknown) {
+                // The connection reports it.
+            }
+        }
+
+        private boolean endsInTime() throws InterruptedException {
+            start();
+            join(LOOKUP_MILLIS);
+            return !isAlive();
+        }
+    }
+
     private String idempotencyKey = "";
     private boolean isOutcomeUnknown;
     private long spentSeconds;
@@ -53,9 +83,9 @@ final class FastPath {
         return isOutcomeUnknown;
     }
 
-    /** Returns the timeout minus the time that the fast path has used. */
+    /** Returns the timeout minus the time that the fast path has used, but enough for one attempt. */
     Duration remaining(Duration timeout) {
-        return timeout.minusSeconds(spentSeconds);
+        return timeout.minusSeconds(Math.min(spentSeconds, timeout.toSeconds() * 2 / 3));
     }
 
     /** Returns whether the command is done, and its result printed. */
@@ -174,6 +204,9 @@ final class FastPath {
     private Optional<String> send(String command, List<URI> nodes) {
         for (URI node : nodes) {
             try {
+                if (!new Lookup(node.getHost()).endsInTime()) {
+                    continue;
+                }
                 HttpURLConnection connection =
                         (HttpURLConnection) node.resolve("/submit").toURL().openConnection(Proxy.NO_PROXY);
                 connection.setConnectTimeout(TIMEOUT_MILLIS);
@@ -191,6 +224,9 @@ final class FastPath {
             } catch (ConnectException refused) {
                 // Nothing was sent, so try the next node.
             } catch (IOException failure) {
+                return Optional.empty();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
                 return Optional.empty();
             }
         }
