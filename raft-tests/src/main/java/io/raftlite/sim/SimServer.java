@@ -16,6 +16,7 @@ import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -95,6 +96,10 @@ public final class SimServer {
 
     long incarnation() {
         return config.incarnation();
+    }
+
+    Duration electionTimeout() {
+        return config.electionTimeout();
     }
 
     /** Returns whether its process is running and leads. */

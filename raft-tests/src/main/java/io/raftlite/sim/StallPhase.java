@@ -5,6 +5,7 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Checks liveness while members run but do not work. With a fault at one voter, the others must take writes in time. With a fault at
@@ -66,6 +67,9 @@ final class StallPhase {
         boolean led = faulty.isLeader();
         inject(faulty, fault, PROMISE.toNanos());
         long sinceNanos = world.now();
+        if (led && fault == Fault.HUNG_MACHINE && random.happens(0.5)) {
+            failFirstHandover(faulty.electionTimeout().toNanos());
+        }
         // Writes in flight may still succeed. Only one beyond the longest log has been replicated and applied despite
         // the fault.
         long lastIndex = world.servers().stream()
@@ -79,6 +83,14 @@ final class StallPhase {
         if (led && fault != Fault.FROZEN_DISK) {
             world.coverage().count(Situation.STALLED_LEADER_REPLACED);
         }
+    }
+
+    /** The successor that is chosen first does not take over, so the leader must try again. */
+    private void failFirstHandover(long timeoutNanos) {
+        AtomicLong firstNanos = new AtomicLong(Long.MAX_VALUE);
+        world.network()
+                .drop(message -> message instanceof Message.TimeoutNow
+                        && world.now() - firstNanos.accumulateAndGet(world.now(), Math::min) <= timeoutNanos);
     }
 
     private void stallAll(Fault fault) {
