@@ -387,7 +387,7 @@ final class LifecycleChecker {
     }
 
     /** Returns whether a disk still has a copy, wherever its directory is. */
-    private static boolean isOnDisk(GroupCopy copy) {
+    boolean isOnDisk(GroupCopy copy) {
         return copy.host.volume().tree(MemoryVolume.DATA).stream()
                 .anyMatch(file -> file.endsWith("identity") && isIdentityOf(copy, file));
     }

@@ -406,8 +406,9 @@ final class LifecycleHost implements SimMachine {
         end(true);
         note(() -> "gets an old copy of its disk");
         run.checker().requireTrash(this);
-        trash.clear();
         volume = image.copy(random.next(), this::syncing);
+        // The simulator itself has destroyed the copies that are newer than the image.
+        trash.removeIf(copy -> !run.checker().isOnDisk(copy));
         copies.values().forEach(copy -> copy.mayForget(now()));
         startIn(random.between(0, 2 * SECOND));
     }
