@@ -147,7 +147,7 @@ final class DriverBootstrap implements MemberBootstrap.Host {
         }
         Evidence evidence = Evidence.ofCaller(own, sender, true, isOfLeader);
         bootstrap().onCall(peer, evidence);
-        // A response never expires, so it is recorded only where a founder that falls silent must keep this one
+        // A response never expires, so it is recorded only where a founder that stops responding must keep this one
         // waiting.
         if (policy() == Bootstrap.ALL
                 && isAnnouncement(message)

@@ -348,7 +348,8 @@ public final class RestorePlanner {
                     "",
                     Reason.EMPTY,
                     text,
-                    "add the directory of another node; " + NAME_IT,
+                    "on the first day, make one with raft-client backup; else add the directory of another node; "
+                            + NAME_IT,
                     chosen.subList(0, 1),
                     List.of()));
         }

@@ -143,7 +143,8 @@ public final class MembershipView implements ResponseContext {
     }
 
     private String whyNoVote(Status status, Status.Peer joining) {
-        return isUnresponsive(joining)
+        // A node that was just added may have had no time to respond.
+        return isUnresponsive(joining) && joining.silenceNanos() != Long.MAX_VALUE
                 ? "it does not respond"
                 : status.peers().stream()
                         .filter(peer -> status.configuration().isVoter(peer.id()) && isUnresponsive(peer))

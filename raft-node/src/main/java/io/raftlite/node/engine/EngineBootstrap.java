@@ -14,6 +14,7 @@ import io.raftlite.http.HttpTransport;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
+import io.raftlite.node.storage.ShellWord;
 import io.raftlite.protocol.BackupHeader;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -198,7 +199,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
                 "restart this node" + (config.restoredCluster().isPresent() ? " on an empty directory" : "")
                         + " while that one runs, and it joins";
             case WIPED ->
-                "run: raft-client members repair " + birth.self()
+                "run: raft-client members repair " + ShellWord.of(birth.self().value())
                         + "; if a majority has lost its data, recover the cluster with the members that" + " have it; "
                         + giveUp;
             case BACKUP_ELSEWHERE -> "start every founder with the same --restore and an empty --data";
@@ -238,6 +239,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     private String repairAt(String port) {
-        return "raft-client -e " + port + " members repair " + birth.self();
+        return "raft-client -e " + port + " members repair "
+                + ShellWord.of(birth.self().value());
     }
 }
