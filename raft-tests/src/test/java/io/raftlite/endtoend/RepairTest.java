@@ -72,6 +72,8 @@ class RepairTest {
                         .as("%s at %s", harm, name)
                         .anyMatch(line -> line.matches("repaired " + name + ".* tolerates .*"));
                 assertThat(repair.exitCode()).isZero();
+                cluster.await("all voters", () -> stores.stream()
+                        .allMatch(store -> store.admin().status().tolerates() == 1));
                 for (RestartLoad load : loads) {
                     load.awaitResponses(10);
                 }
