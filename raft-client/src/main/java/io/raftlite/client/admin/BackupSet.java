@@ -98,8 +98,8 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
             if (path.toString().isBlank() || !(Files.isDirectory(path) || Files.isRegularFile(path))) {
                 throw new BadPathException("there is no file " + path, "give the path of a backup");
             }
-            if (Files.isDirectory(path) && seen.add(path.toRealPath())) {
-                set.addDirectory(path);
+            if (Files.isDirectory(path)) {
+                set.addDirectory(path, seen);
             }
         }
         for (Path path : paths) {
@@ -113,11 +113,17 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
         return set;
     }
 
-    private void addDirectory(Path directory) throws IOException {
+    private void addDirectory(Path directory, Set<Path> seen) throws IOException {
+        if (!seen.add(directory.toRealPath())) {
+            return;
+        }
         List<Path> files = files(directory);
         boolean hasOwnList = Files.exists(directory.resolve(Manifest.NAME));
         for (Path file : files) {
-            if (Files.isDirectory(file)) {
+            if (Files.exists(file.resolve(Manifest.NAME))) {
+                // A backup by hand of all groups, beside the scheduled ones.
+                addDirectory(file, seen);
+            } else if (Files.isDirectory(file)) {
                 String group = String.valueOf(file.getFileName()).replace(Platform.ESCAPE, "");
                 files(file).stream()
                         .filter(backup -> isBackup(backup)

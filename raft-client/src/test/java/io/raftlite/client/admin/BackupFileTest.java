@@ -69,6 +69,19 @@ public class BackupFileTest {
         assertThat(set.unreadable()).isEmpty();
     }
 
+    @Test
+    void a_backup_of_all_groups_counts_once_in_a_directory_beside_the_scheduled_ones() throws IOException {
+        Path monday = Files.createDirectory(directory.resolve("monday"));
+        Files.write(monday.resolve("orders.raft"), backup());
+        Files.writeString(monday.resolve("groups.json"), "{\"groups\":[{\"name\":\"orders\"}]}");
+
+        for (List<Path> paths : List.of(List.of(directory), List.of(directory, monday))) {
+            assertThat(BackupSet.read(paths).items())
+                    .extracting(BackupSet.Item::group)
+                    .containsExactly("orders");
+        }
+    }
+
     private Optional<Long> index(byte[] content) throws IOException {
         return BackupFile.peek(Files.write(directory.resolve("backup"), content))
                 .flatMap(backup -> backup.origin().index());
