@@ -192,7 +192,8 @@ public final class RaftGroups implements AutoCloseable {
                         host.links(),
                         host.budgets().clients(),
                         this::handler,
-                        api -> builder.web.apply(this, api));
+                        api -> builder.web.apply(this, api),
+                        groups.stopping());
         host.serve(new GroupRouter(name -> handler(name).map(HttpHandler.class::cast), pages));
         if (managed.isPresent()) {
             managed.get().start();

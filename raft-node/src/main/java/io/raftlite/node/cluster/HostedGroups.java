@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -37,6 +38,7 @@ public final class HostedGroups {
 
     private final LeaderBalancer balancer;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile boolean isClosed;
 
@@ -97,6 +99,11 @@ public final class HostedGroups {
 
     public CompletableFuture<Void> closed() {
         return closed;
+    }
+
+    /** Completes when the node begins to stop. */
+    public CompletionStage<Void> stopping() {
+        return stopping;
     }
 
     /** Starts a group. Groups with other names start and stop meanwhile. */
@@ -202,6 +209,7 @@ public final class HostedGroups {
             isClosed = true;
             balancer.close();
         }
+        stopping.complete(null);
         // The groups that run hand over their leadership first, because a start may take long.
         closeGroups();
         awaitOthers(name -> true);

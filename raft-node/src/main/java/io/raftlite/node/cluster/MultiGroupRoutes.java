@@ -21,6 +21,7 @@ import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.host.NodeSecurity;
 import io.raftlite.node.http.AccessDeniedLog;
 import io.raftlite.node.http.Addresses;
+import io.raftlite.node.http.AdmissionFilter;
 import io.raftlite.node.http.ApiDispatcher;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
@@ -57,6 +58,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -116,7 +118,8 @@ public final class MultiGroupRoutes implements ResponseContext {
             Links links,
             MemoryBudgets memory,
             Function<String, Optional<NodeHandler>> handlers,
-            UnaryOperator<HttpHandler> web) {
+            UnaryOperator<HttpHandler> web,
+            CompletionStage<?> stopping) {
         List<Route> routes = new ArrayList<>(List.of(
                 new Route(Permission.READ, "GET", "/", this::index),
                 new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL, Parameter.DETAILS),
@@ -166,7 +169,10 @@ public final class MultiGroupRoutes implements ResponseContext {
         // The application may mount these routes at another path too, so they authenticate by themselves.
         HttpHandler all = requireNonNull(
                 web.apply(filters.withRights(new Dashboard(forwarding))), "the handler that web returns");
-        HttpHandler clients = filters.certified(filters.admission(BatchConnection.before(all, batches, memory)));
+        AdmissionFilter admission = filters.admission(BatchConnection.before(all, batches, memory));
+        // Clients of groups that run elsewhere pass only this filter, and must leave a stopping node too.
+        var unused = stopping.thenRun(admission::endKeepAlive);
+        HttpHandler clients = filters.certified(admission);
         HttpHandler members = filters.guard().beforeMembers(this, this::noRoute);
         HttpHandler nodes = filters.guard().beforeMembers(this, links.handler());
         return exchange -> {

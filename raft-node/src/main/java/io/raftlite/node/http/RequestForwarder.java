@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -105,6 +107,9 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** Counts the requests of a {@link WaitingRoute}. They leave half of the slots to other requests, such as the commands that they wait for. */
     private final ByteBudget waitSlots = new ByteBudget(slots.open().maxBytes() / 2);
+
+    /** The ports that have closed the connection of their latest probe, as a node does after SIGTERM. */
+    private final Set<HttpUrl> stopping = ConcurrentHashMap.newKeySet();
 
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
@@ -257,7 +262,8 @@ public final class RequestForwarder implements AutoCloseable {
             try (waitSlot;
                     slot;
                     memory) {
-                Optional<Target> target = monitor.find(targets, Target::base);
+                Optional<Target> target =
+                        monitor.find(targets, Target::base, base -> stopping.contains(TargetMonitor.port(base)));
                 if (target.isEmpty()) {
                     request.refuse(refusal.get());
                 } else {
@@ -277,8 +283,14 @@ public final class RequestForwarder implements AutoCloseable {
     private boolean probe(HttpUrl base) {
         Request request = new Request.Builder().url(base + "livez").build();
         try (Response response = probes.get().newCall(request).execute()) {
+            if ("close".equalsIgnoreCase(response.header(Headers.CONNECTION_STRING))) {
+                stopping.add(TargetMonitor.port(base));
+            } else {
+                stopping.remove(TargetMonitor.port(base));
+            }
             return response.isSuccessful() || base.encodedPath().equals("/");
         } catch (IOException unreachable) {
+            stopping.remove(TargetMonitor.port(base));
             return false;
         }
     }

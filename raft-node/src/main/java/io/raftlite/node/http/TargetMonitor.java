@@ -71,8 +71,11 @@ final class TargetMonitor {
     /**
      * Returns a target that has passed a probe within the last second; the one that did so last comes first. A body can be sent only
      * once, and the outcome of a write at a paused node would be unknown. Blocks.
+     *
+     * @param isStopping whether a base was about to stop at its latest probe, so that it is only the last choice
      */
-    <T> Optional<T> find(List<T> targets, Function<T, HttpUrl> base) {
+    <T> Optional<T> find(List<T> targets, Function<T, HttpUrl> base, Predicate<HttpUrl> isStopping) {
+        Optional<T> lastChoice = Optional.empty();
         long begunNanos = System.nanoTime();
         List<Map.Entry<T, Long>> byAge = targets.stream()
                 .map(target -> Map.entry(target, ageNanos(base.apply(target), begunNanos)))
@@ -81,10 +84,13 @@ final class TargetMonitor {
         for (Map.Entry<T, Long> next : byAge) {
             if (next.getValue() < FRESH_NANOS
                     || (System.nanoTime() - begunNanos < SEARCH_NANOS && passes(base.apply(next.getKey())))) {
-                return Optional.of(next.getKey());
+                if (!isStopping.test(base.apply(next.getKey()))) {
+                    return Optional.of(next.getKey());
+                }
+                lastChoice = Optional.of(next.getKey());
             }
         }
-        return Optional.empty();
+        return lastChoice;
     }
 
     private long ageNanos(HttpUrl base, long nowNanos) {

@@ -51,7 +51,8 @@ class TargetMonitorTest {
     void requests_that_arrive_together_share_a_probe() throws InterruptedException {
         TargetMonitor monitor = new TargetMonitor(
                 base -> probes.incrementAndGet() > 0 && served.join(), Duration.ofMinutes(1), Runnable::run);
-        List<Thread> requests = Stream.generate(() -> new Thread(() -> monitor.find(List.of(GROUP), base -> base)))
+        List<Thread> requests = Stream.generate(
+                        () -> new Thread(() -> monitor.find(List.of(GROUP), base -> base, base -> false)))
                 .limit(3)
                 .toList();
 
@@ -64,6 +65,16 @@ class TargetMonitorTest {
         }
 
         assertThat(probes).hasValue(1);
+    }
+
+    @Test
+    void a_target_that_is_about_to_stop_is_the_last_choice() {
+        HttpUrl other = HttpUrl.get("http://localhost:5002/groups/orders/");
+        TargetMonitor monitor = new TargetMonitor(base -> true, Duration.ofMinutes(1), Runnable::run);
+
+        assertThat(monitor.find(List.of(GROUP), base -> base, GROUP::equals)).contains(GROUP);
+        assertThat(monitor.find(List.of(GROUP, other), base -> base, GROUP::equals))
+                .contains(other);
     }
 
     @Test
