@@ -1,10 +1,10 @@
 # Three nodes on three machines: kubectl apply -f kubernetes.yaml
 # Programs in the same namespace reach them at http://raft-lite:5000
-# These nodes have no TLS, tokens or backups: kustomization.yaml adds them. Neither form has run on a real cluster.
+# These nodes have no TLS, tokens or backups: kustomization.yaml adds them.
 # After a change of the image or a setting, apply the file again; with "apply -k" if you have used that, or TLS and tokens
 # are gone. Then restart the pods, each only while all members are up:
 #   for pod in $(kubectl get pods -l app=raft-lite -o name); do
-#       kubectl exec "$pod" -- raft-client health --all --wait 10m && kubectl delete "$pod" || break
+#       kubectl exec "$pod" -- sh -c 'raft-client health --all --wait 10m && touch /tmp/restarts' && kubectl delete "$pod" || break
 #   done
 # For groups, add RAFT_GROUPS with the value "true" to env before the first start. Then run "raft-client groups rebalance --yes"
 # after scaling up. docs/reference/kubernetes.md says how to scale down, and what to do if a machine or a majority is lost.
@@ -69,8 +69,8 @@ spec:
       labels:
         app: raft-lite
     spec:
-      # The time of RAFT_DRAIN, 30 seconds to stop, and 25 for the preStop hook.
-      terminationGracePeriodSeconds: 60
+      # The time of RAFT_DRAIN, 30 seconds to stop, and 85 for the preStop hook.
+      terminationGracePeriodSeconds: 120
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext:
@@ -105,6 +105,8 @@ spec:
             - sh
             - -c
             - |
+              # The first process of a container ignores SIGTERM unless it handles it.
+              trap 'exit 0' TERM
               # Before Kubernetes 1.35, a pod has no label with its zone.
               if [ -z "$RAFT_ZONE" ] && [ -f /data/zone ]; then
                   RAFT_ZONE=$(cat /data/zone)
@@ -155,15 +157,22 @@ spec:
                         *-[0-2]) exit ;;
                     esac
                     # With groups, it stays: a removal would take it out of each of them, and delete its data.
-                    if [ -d "${RAFT_DATA:?}/groups" ]; then
+                    # In a rolling restart too: a removed node fails the requests on its open connections.
+                    if [ -d "${RAFT_DATA:?}/groups" ] || [ -f /tmp/restarts ]; then
                         exit 0
                     fi
                     touch /data/left
                     # Another node may leave at the same time, and changes are made one by one.
+                    # With TLS and a share of a processor, the client needs many seconds.
+                    end=$(($(date +%s) + 55))
                     for attempt in 1 2 3 4 5; do
-                        raft-client members remove "$RAFT_ID" --yes --timeout 2s && exit
+                        timeout 25 raft-client members remove "$RAFT_ID" --yes --timeout 20s && exit
+                        [ "$(date +%s)" -lt "$end" ] || break
                         sleep 1
                     done
+                    # Kubernetes reports this as the event FailedPreStopHook.
+                    echo "$RAFT_ID still has its vote; if it stays away, run: raft-client members remove $RAFT_ID" >&2
+                    exit 1
           env:
             - name: RAFT_ID
               valueFrom:
