@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *   commit   a majority responds to heartbeats, but the entries for it are lost again and again
  * </pre>
  *
- * <p>Only the leader runs a query, so a slow one is no such evidence. It postpones the handover for a limited time.
+ * <p>Only one member runs a query, so a slow one is no such evidence. It postpones the handover for a limited time.
  */
 final class StallHandover {
 

@@ -60,6 +60,8 @@ final class LeaderRequest implements Attempt.Reply {
     private static final String NO_PATH = "no-such-path";
     private static final Advice MEMBERS_HINT =
             Advice.of("see whether it was done before you try again: ", Advice.MEMBERS);
+    private static final Advice SLOW_HINT =
+            Advice.of("if the query is slow, raise the timeout; else: ", Advice.EXAMINE);
     private static final Advice PASSWORD_HINT =
             Advice.of("give a name and a password: ", Advice.ENDPOINTS, " http://USER:PASSWORD@HOST:PORT");
 
@@ -471,7 +473,7 @@ final class LeaderRequest implements Attempt.Reply {
         return new Unavailable(
                 "no node could respond within " + Durations.format(deadline.timeout()) + "; nothing was done: " + all,
                 lastCode.isEmpty() ? "unreachable" : lastCode,
-                Advice.SEE_STATUS);
+                request.mayBeSlow() && lastCode.isEmpty() ? SLOW_HINT : Advice.SEE_STATUS);
     }
 
     private static OutcomeUnknown unknown(String reason, String code, Advice hint) {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What a node says about itself, or about its member of one group. The schema {@code Status} of {@code openapi.json} explains
@@ -79,6 +80,11 @@ public record StatusResponse(
 
     /** Stands for the status of a node that has sent none. */
     public static final StatusResponse NONE = RecordJson.empty(StatusResponse.class);
+
+    /** Returns whether a slow query runs that has begun within this time. Only that can be one that was sent this long ago. */
+    public boolean runsQueryWithin(long nanos) {
+        return queryMillis.orElse(Long.MAX_VALUE) <= TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
 
     /**
      * Something that is wrong with a member.

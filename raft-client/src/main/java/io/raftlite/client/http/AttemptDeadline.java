@@ -1,16 +1,16 @@
 package io.raftlite.client.http;
 
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * When a request at one node times out. That of a query moves on while the node works on it: another node would take as long, and its
  * state machine would be blocked too. Thread-safe.
  *
- * <p>In the last third of each period, the node is asked for its status. Only a query that has begun after this request was sent can be
- * this one. A node that is silent, stalled, or of a release before 1.5 reports none, and is left at the usual time.
+ * <p>In the last third of each period, the node is asked for its status. A node that is silent, stalled, or of a release before 1.5 reports none, and is left at the usual time.
  */
 public final class AttemptDeadline {
     private final HttpCaller caller;
@@ -48,18 +48,35 @@ public final class AttemptDeadline {
         }
         if (mayAsk() && now - nextNanos() >= 0) {
             hasAsked = true;
-            var unused = StreamingCall.status(caller.get(node, StatusResponse.PATH, Duration.ofNanos(dueNanos - now)))
-                    .thenAccept(this::take);
+            Deadline deadline = Deadline.in(Duration.ofNanos(dueNanos - now), now);
+            var unused = ask(node, deadline).thenAccept(status -> askOthers(status, deadline));
         }
         return false;
     }
 
-    private synchronized void take(StatusResponse status) {
-        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos);
-        if (status.queryMillis().orElse(Long.MAX_VALUE) <= waitedMillis) {
+    private CompletableFuture<StatusResponse> ask(URI address, Deadline deadline) {
+        return StreamingCall.status(caller.get(address, StatusResponse.PATH, deadline.left()))
+                .thenApply(this::take);
+    }
+
+    /** Behind a load balancer, another node than the one with the query may have sent this status. */
+    private void askOthers(StatusResponse status, Deadline deadline) {
+        if (!status.url().equals(node.toString())) {
+            status.members().stream()
+                    .filter(member -> !member.self())
+                    .flatMap(member -> Endpoint.member(member.url()).stream())
+                    .forEach(member -> {
+                        var unused = ask(member, deadline);
+                    });
+        }
+    }
+
+    private synchronized StatusResponse take(StatusResponse status) {
+        if (hasAsked && status.runsQueryWithin(System.nanoTime() - sentNanos)) {
             dueNanos += Math.min(periodNanos, limitNanos - dueNanos);
             hasAsked = false;
         }
+        return status;
     }
 
     Duration leftAtMost() {

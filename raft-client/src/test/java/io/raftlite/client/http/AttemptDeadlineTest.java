@@ -22,7 +22,7 @@ class AttemptDeadlineTest {
     private final RaftClient client = RaftClient.builder()
             .endpoints(List.of(first.url(), second.url()))
             .timeout(Duration.ofMinutes(1))
-            .attemptTimeout(Duration.ofMillis(3_000))
+            .attemptTimeout(Duration.ofSeconds(3))
             .build();
 
     @AfterEach
@@ -45,6 +45,18 @@ class AttemptDeadlineTest {
 
         assertThat(first.received(StatusResponse.PATH)).hasSize(2);
         assertThat(first.received(READ)).hasSize(1);
+    }
+
+    @Test
+    void behind_a_load_balancer_any_member_may_have_the_query() throws Exception {
+        try (FakeNode member = new FakeNode().on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""))) {
+            first.on(StatusResponse.PATH, status(",\"members\":[{\"url\":\"" + member.url() + "\"}]"));
+
+            var unused = client.read(ByteBuffer.allocate(1));
+            second.awaitSilenced();
+
+            assertThat(member.received(StatusResponse.PATH)).hasSize(2);
+        }
     }
 
     @ParameterizedTest

@@ -82,7 +82,7 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
 
     @Override
     public CompletableFuture<Applied> read(ByteBuffer query) {
-        return client.get().send(post(READ, query)).thenApply(this::applied);
+        return client.get().query(post(READ, query), address).thenApply(this::applied);
     }
 
     @Override

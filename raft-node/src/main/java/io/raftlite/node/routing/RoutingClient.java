@@ -7,9 +7,13 @@ import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
 import io.raftlite.node.access.MemberCredentials;
 import io.raftlite.node.access.TokenFile;
+import io.raftlite.node.http.JsonTree;
 import io.raftlite.protocol.Forwarding;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,12 +46,20 @@ public final class RoutingClient implements AutoCloseable {
     /** The buffers of the connection of a long poll. */
     private static final int POLL_BYTES = 16 << 10;
 
+    /** Longer than a member works on a query. */
+    private static final Duration MAX_QUERY = Duration.ofMinutes(2);
+
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
     /** A response that was read completely. */
     record Received(int status, Headers headers, ByteBuffer body) {
         String header(String name) {
             return Objects.requireNonNullElse(headers.get(name), "");
+        }
+
+        <T extends Record> T read(Class<T> type) {
+            return RecordJson.read(
+                    type, JsonTree.object(StandardCharsets.UTF_8.decode(body).toString()));
         }
     }
 
@@ -89,8 +101,43 @@ public final class RoutingClient implements AutoCloseable {
     }
 
     CompletableFuture<Received> send(Request.Builder request) {
+        return send(clientFor(request), request, timeout);
+    }
+
+    private OkHttpClient clientFor(Request.Builder request) {
         HttpUrl url = request.build().url();
-        return send(requests.computeIfAbsent(url.host() + ":" + url.port(), node -> withOwnQueue()), request, timeout);
+        return requests.computeIfAbsent(url.host() + ":" + url.port(), node -> withOwnQueue());
+    }
+
+    /** Sends a query, and waits for as long as the member at {@code address} works on it. Another one would take as long. */
+    CompletableFuture<Received> query(Request.Builder request, String address) {
+        CompletableFuture<Received> response = send(clientFor(request), request, MAX_QUERY);
+        askLater(response, address, System.nanoTime());
+        return response;
+    }
+
+    /** Asks in the last third of the timeout, so that a member which does not work is left at the usual time. */
+    private void askLater(CompletableFuture<Received> response, String address, long sentNanos) {
+        Duration third = timeout.dividedBy(3);
+        var unusedTimer = unlessDone(response, timeout.minus(third), () -> {
+            Future<?> expiry = unlessDone(response, third, () -> polls.dispatcher()
+                    .executorService()
+                    .execute(() -> response.completeExceptionally(
+                            new RaftException.OutcomeUnknown(address + " did not respond in time"))));
+            var unused = send(polls, request(address + StatusResponse.PATH), third)
+                    .thenAccept(status -> {
+                        if (status.read(StatusResponse.class).runsQueryWithin(System.nanoTime() - sentNanos)
+                                && expiry.cancel(false)) {
+                            askLater(response, address, sentNanos);
+                        }
+                    });
+        });
+    }
+
+    private static Future<?> unlessDone(CompletableFuture<?> response, Duration pause, Runnable task) {
+        Future<?> timer = Timer.OF_NODES.schedule(pause, task);
+        var unused = response.whenComplete((received, failure) -> timer.cancel(false));
+        return timer;
     }
 
     /** OkHttp's limit for each host would not separate nodes that differ only in their ports. */
@@ -170,7 +217,7 @@ public final class RoutingClient implements AutoCloseable {
         Future<?> expiry = Timer.OF_NODES.schedule(limit, call::cancel);
         var unused = result.whenComplete((received, failure) -> {
             expiry.cancel(false);
-            if (result.isCancelled()) {
+            if (failure != null) {
                 call.cancel();
             }
         });
