@@ -84,8 +84,12 @@ public final class RaftClient implements AutoCloseable {
                 builder.settings(),
                 new Endpoints(builder.endpoints),
                 new Semaphore(BlockingQueries.MAX_WAITING),
-                endpoints -> new BatchCaller(
-                        new HttpCaller(builder.timeout, endpoints, builder.security(), builder.usesOnlyEndpoints)));
+                endpoints -> new BatchCaller(new HttpCaller(
+                        builder.timeout,
+                        builder.attemptTimeout,
+                        endpoints,
+                        builder.security(),
+                        builder.usesOnlyEndpoints)));
     }
 
     private RaftClient(

@@ -23,6 +23,7 @@ import java.nio.file.CopyOption;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,6 +37,7 @@ import okio.HashingSource;
 /** Transfers one backup from or to a cluster without holding it in memory. */
 public final class BackupClient {
     private static final int MAX_HOPS = 5;
+    private static final Duration LOOKUP_PAUSE = Duration.ofMillis(100);
     private static final int MAX_NODES = 256;
     private static final int PART_BYTES = 1 << 16;
 
@@ -89,15 +91,15 @@ public final class BackupClient {
     }
 
     /**
-     * Tries one node after the other, until one has sent the whole backup. During an election, it begins again until the timeout;
+     * Tries one node after the other, until one has sent the whole backup. During an election or a slow lookup, it begins again until the timeout;
      * each node waits a while before it refuses.
      */
     private void download(StreamingCall.Sink sink) throws IOException {
         long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
-        boolean lacksLeader;
+        boolean mayRecover;
         do {
             reasons.clear();
-            lacksLeader = false;
+            mayRecover = false;
             for (int i = 0; i < nodes.size(); i++) {
                 URI node = nodes.get(i);
                 try {
@@ -108,15 +110,19 @@ public final class BackupClient {
                     reasons.add(node + ": " + refusal.get().reason());
                     noteHint(refusal.get().problem());
                     addNodes(refusal.get());
-                    lacksLeader |= refusal.get().code().equals("no-leader");
+                    mayRecover |= refusal.get().code().equals("no-leader");
                 } catch (HttpFailure failure) {
                     reasons.add(node + ": " + failure.getMessage());
+                    if (failure.awaitsLookup()) {
+                        mayRecover = true;
+                        cluster.pause(LOOKUP_PAUSE);
+                    }
                 } catch (UncheckedIOException unwritten) {
                     // Another node would not help.
                     throw unwritten.getCause();
                 }
             }
-        } while (lacksLeader && System.nanoTime() - deadlineNanos < 0);
+        } while (mayRecover && System.nanoTime() - deadlineNanos < 0);
         throw new Unavailable(
                 "no node could send the backup; nothing was saved: " + String.join("; ", reasons), "unreachable", hint);
     }

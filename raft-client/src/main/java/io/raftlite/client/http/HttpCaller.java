@@ -170,11 +170,19 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     public HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security) {
-        this(timeout, endpoints, security, false);
+        this(timeout, Optional.empty(), endpoints, security, false);
     }
 
-    /** @param usesOnlyGiven whether it connects to no other addresses than the given endpoints */
-    public HttpCaller(Duration timeout, Endpoints endpoints, ClientSecurity security, boolean usesOnlyGiven) {
+    /**
+     * @param attemptTimeout how long the user lets one node take, which counts for the lookup of its name too
+     * @param usesOnlyGiven whether it connects to no other addresses than the given endpoints
+     */
+    public HttpCaller(
+            Duration timeout,
+            Optional<Duration> attemptTimeout,
+            Endpoints endpoints,
+            ClientSecurity security,
+            boolean usesOnlyGiven) {
         this.owner = null;
         this.routes = new MemberRoutes(this, endpoints.all(), usesOnlyGiven);
         this.security = security;
@@ -200,7 +208,10 @@ public final class HttpCaller implements AutoCloseable {
                                 : List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
                 // Half of the time must be left for another endpoint.
-                .dns(LastGoodDns.ofSystem(Durations.min(timeout.dividedBy(2), MAX_CONNECT), MAX_ADDRESS_AGE)::lookup)
+                .dns(
+                        LastGoodDns.ofSystem(
+                                Durations.min(timeout.dividedBy(2), attemptTimeout.orElse(MAX_CONNECT)),
+                                MAX_ADDRESS_AGE)::lookup)
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
                 .addInterceptor(HttpCaller::unlessLate)

@@ -5,6 +5,7 @@ import java.security.cert.CertificateException;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /** A node could not be reached, or sent no readable response. */
 public final class HttpFailure extends IOException {
@@ -27,7 +28,7 @@ public final class HttpFailure extends IOException {
             return "connection refused";
         }
         if (cause instanceof java.net.UnknownHostException) {
-            return cause.getCause() instanceof TimeoutException ? "no response from DNS" : "no such host";
+            return isLookupLate(cause) ? "no response from DNS" : "no such host";
         }
         if (cause instanceof java.io.InterruptedIOException) {
             return sent ? NO_RESPONSE : NO_CONNECTION;
@@ -42,6 +43,15 @@ public final class HttpFailure extends IOException {
             return String.valueOf(cause.getMessage());
         }
         return sent ? "the connection broke: " + cause.getMessage() : String.valueOf(cause.getMessage());
+    }
+
+    private static boolean isLookupLate(@Nullable Throwable cause) {
+        return cause instanceof java.net.UnknownHostException && cause.getCause() instanceof TimeoutException;
+    }
+
+    /** Returns whether the lookup of the node's name still runs, so that a later attempt may succeed. */
+    public boolean awaitsLookup() {
+        return isLookupLate(getCause());
     }
 
     /** Returns whether the client does not trust the node's certificate. */

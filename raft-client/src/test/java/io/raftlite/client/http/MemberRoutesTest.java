@@ -13,6 +13,7 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +89,7 @@ class MemberRoutesTest {
                 new Response(403, "{}"));
         Endpoints given = new Endpoints(List.of(balancer.url()));
 
-        try (HttpCaller caller = new HttpCaller(LIMIT, given, FakeNode.noSecurity(), true)) {
+        try (HttpCaller caller = new HttpCaller(LIMIT, Optional.empty(), given, FakeNode.noSecurity(), true)) {
             assertThat(caller.get(leader.url(), "/groups", LIMIT).join().status())
                     .isEqualTo(403);
         }
