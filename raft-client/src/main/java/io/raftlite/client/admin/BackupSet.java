@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,13 +37,18 @@ import java.util.stream.Stream;
  * </pre>
  *
  * @param named the backups and manifests that the operator has named, and so chosen
+ * @param skipped the backups whose names say that they are incomplete, replaced or put aside
  */
-public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreadable> unreadable, Set<Path> named) {
+public record BackupSet(
+        List<Manifest> manifests, List<Item> items, List<Unreadable> unreadable, Set<Path> named, Set<Path> skipped) {
     /** The group of a file that is neither in the directory of a group nor in a manifest. */
     public static final String NO_GROUP = "";
 
     /** How far the clock of a node may be ahead of the one that checks its backups. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+
+    /** The names of files that are being written or copied, were replaced, or were renamed like {@code A.raft.damaged}. */
+    private static final Pattern ASIDE = Pattern.compile("(?!.*\\.raft$)(\\..*|.*\\.raft\\W.*|.*\\.(part|old))");
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z.raft'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -92,7 +98,8 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
 
     /** Reads directories, and files that the operator has chosen in them or elsewhere. */
     public static BackupSet read(List<Path> paths) throws IOException {
-        BackupSet set = new BackupSet(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
+        BackupSet set = new BackupSet(
+                new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>(), new TreeSet<>());
         Set<Path> seen = new HashSet<>();
         for (Path path : paths) {
             if (path.toString().isBlank() || !(Files.isDirectory(path) || Files.isRegularFile(path))) {
@@ -128,11 +135,11 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
                 files(file).stream()
                         .filter(backup -> isBackup(backup)
                                 && (!hasOwnList || timeInName(backup).isPresent()))
-                        .forEach(backup -> add(group, backup));
+                        .forEach(backup -> addUnlessAside(group, backup));
             } else if (Manifest.isManifest(file)) {
                 addManifest(file);
             } else if (isBackup(file) && !hasOwnList) {
-                add(NO_GROUP, file);
+                addUnlessAside(NO_GROUP, file);
             }
         }
     }
@@ -144,6 +151,14 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
             manifest.groups().forEach((name, group) -> group.file().ifPresent(backup -> add(name, backup)));
         } catch (IOException damaged) {
             unreadable.add(new Unreadable(NO_GROUP, file, reason(damaged)));
+        }
+    }
+
+    private void addUnlessAside(String group, Path file) {
+        if (ASIDE.matcher(String.valueOf(file.getFileName())).matches()) {
+            skipped.add(file);
+        } else {
+            add(group, file);
         }
     }
 
@@ -200,10 +215,10 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
         return slash < 0 ? NO_GROUP : backup.cluster().substring(slash + 1);
     }
 
-    /** A backup by hand may have any name. But one that is being written, or was replaced, does not count. */
+    /** A backup by hand may have any name. */
     private static boolean isBackup(Path file) {
         String name = file.toString();
-        if (!Files.isRegularFile(file) || name.endsWith(".part") || name.endsWith(".old")) {
+        if (!Files.isRegularFile(file)) {
             return false;
         }
         try {
@@ -260,7 +275,8 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
                                 List.of(group, NO_GROUP).contains(file.group) && !Manifest.isManifest(file.file))
                         .map(file -> new Unreadable(group, file.file, file.reason))
                         .toList(),
-                named);
+                named,
+                skipped);
     }
 
     /**
@@ -309,7 +325,8 @@ public record BackupSet(List<Manifest> manifests, List<Item> items, List<Unreada
                         .toList(),
                 items.stream().filter(item -> !files.contains(item.file)).toList(),
                 unreadable,
-                named);
+                named,
+                skipped);
     }
 
     /** Returns a text like "3 h old". */

@@ -104,6 +104,9 @@ public final class RestorePlanner {
     }
 
     private RestorePlan plan() {
+        set.skipped().stream()
+                .filter(file -> !set.named().contains(file))
+                .forEach(file -> notes.add("left out because of its name: " + file));
         List<SavedCluster> candidates = candidateClusters();
         if (candidates.size() > 1) {
             String text = "these are the backups of " + candidates.size()

@@ -56,7 +56,7 @@ public class BackupFileTest {
 
     @Test
     void a_backup_in_a_directory_counts_under_any_name_unless_it_is_incomplete_or_replaced() throws IOException {
-        for (String name : List.of("monday", "A.raft", "A.raft.old", "A.raft.7.part")) {
+        for (String name : List.of("monday", "A.raft", "A.raft.old", "A.raft.7.part", "B.raft.damaged", ".C.x1")) {
             Files.write(directory.resolve(name), backup());
         }
         Files.writeString(directory.resolve("README"), "the backups of the shop");
@@ -67,6 +67,7 @@ public class BackupFileTest {
                 .extracting(BackupSet.Item::file)
                 .containsExactly(directory.resolve("A.raft"), directory.resolve("monday"));
         assertThat(set.unreadable()).isEmpty();
+        assertThat(set.skipped()).hasSize(4);
     }
 
     @Test

@@ -263,7 +263,7 @@ class RestorePlannerTest {
         lines.subList(1, lines.size() - 1).forEach(this::add);
 
         RestorePlan plan = RestorePlanner.plan(
-                new BackupSet(manifests, items, unreadable, named),
+                new BackupSet(manifests, items, unreadable, named, Set.of()),
                 file -> damaged.contains(file) ? Optional.of("it is damaged") : Optional.empty());
 
         String decision = Stream.concat(
