@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /** Creates a node's configuration from its settings; each error names the flag to fix. */
 final class NodeConfigReader {
     /** A path that begins with {@code ~}, or has a name like {@code $HOME}, <code>${HOME}</code> or {@code %APPDATA%}. */
-    private static final Pattern UNEXPANDED = Pattern.compile("^~([/\\\\]|$)|(^|[/\\\\])(\\$\\{?[A-Za-z_]|%\\w+%)");
+    private static final Pattern UNEXPANDED = Pattern.compile("^~|(^|[/\\\\])(\\$\\{?[A-Za-z_]|%\\w+%)");
 
     private static final Pattern URL = Pattern.compile("(?i)https?://.*");
     private static final Pattern WORD = Pattern.compile("[^, \t\r\n]+");

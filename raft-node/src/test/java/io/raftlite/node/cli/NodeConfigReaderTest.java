@@ -56,7 +56,8 @@ class NodeConfigReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"~", "~/raft", "$HOME/raft", "${HOME}/raft", "/home/$USER/raft", "%APPDATA%\\raft"})
+    @ValueSource(
+            strings = {"~", "~/raft", "~bob/raft", "$HOME/raft", "${HOME}/raft", "/home/$USER/raft", "%APPDATA%\\raft"})
     void a_path_that_needs_a_shell_is_refused(String path) {
         with(Setting.BACKUPS, path)
                 .assertRefused()
