@@ -158,7 +158,7 @@ spec:
                     esac
                     # With groups, it stays: a removal would take it out of each of them, and delete its data.
                     # In a rolling restart too: a removed node fails the requests on its open connections.
-                    if [ -d "${RAFT_DATA:?}/groups" ] || [ -f /tmp/restarts ]; then
+                    if [ -d "${RAFT_DATA:?}/groups" ] || [ -n "$(find /tmp/restarts -mmin -1 2>/dev/null)" ]; then
                         exit 0
                     fi
                     touch /data/left
