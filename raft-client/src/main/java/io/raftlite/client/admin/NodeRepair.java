@@ -14,6 +14,7 @@ import io.raftlite.client.http.Deadline;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import io.raftlite.common.Durations;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
@@ -46,6 +47,7 @@ import java.util.function.Consumer;
 public final class NodeRepair {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
     private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
     private static final Set<Next> BLOCKED = EnumSet.of(Next.NO_QUORUM, Next.DOWN, Next.OPEN_FAILED);
 
@@ -126,7 +128,23 @@ public final class NodeRepair {
         refusals().first("").ifPresent(refusal -> {
             throw refusal;
         });
+        awaitAllVoters();
         return result();
+    }
+
+    /** A busy voter may miss one survey, and the result would then say that the cluster tolerates less than it does. */
+    private void awaitAllVoters() throws InterruptedException {
+        Deadline deadline = Deadline.in(Durations.min(cluster.timeout(), MAX_SETTLING));
+        for (List<String> groups = degraded(); !groups.isEmpty() && !deadline.isOver(); groups = degraded()) {
+            pause();
+            read(groups);
+        }
+    }
+
+    private List<String> degraded() {
+        return states.keySet().stream()
+                .filter(group -> state(group).isDegraded())
+                .toList();
     }
 
     private void readAll() {

@@ -45,6 +45,15 @@ public record RepairState(
         return next == Next.NO_QUORUM ? List.of(detail.split(",")) : List.of();
     }
 
+    /** Returns whether the group tolerates fewer failures than it would if all of its voters responded. */
+    public boolean isDegraded() {
+        long voters = leader.stream()
+                .flatMap(report -> report.members().stream())
+                .filter(Member::isVoter)
+                .count();
+        return leader.isEmpty() || tolerates < (voters - 1) / 2;
+    }
+
     /** Returns whether the others may get a quorum back without a recovery. */
     public boolean awaitsOthers() {
         return missingVoters().stream().anyMatch(id -> !id.equals(member.id()));
