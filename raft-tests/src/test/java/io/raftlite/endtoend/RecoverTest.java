@@ -549,7 +549,7 @@ class RecoverTest {
         stop("A,B");
         start("A");
 
-        assertThat(conditions("A", "")).anyMatch(condition -> condition.startsWith("bootstrap-blocked"));
+        assertThat(conditions("A", "")).anyMatch(condition -> condition.startsWith("refused"));
     }
 
     @Test

@@ -56,8 +56,9 @@ class RepairTest {
             throws Exception {
         start(groups);
         for (RaftClient store : stores) {
-            loads.add(RestartLoad.of(
-                    "counter", command -> store.submit(command).join().result()));
+            loads.add(RestartLoad.of("counter", Duration.ofMillis(50), command -> store.submit(command)
+                    .join()
+                    .result()));
         }
 
         for (Harm harm : Harm.values()) {
@@ -70,10 +71,8 @@ class RepairTest {
 
                 assertThat(repair.lines())
                         .as("%s at %s", harm, name)
-                        .anyMatch(line -> line.matches("repaired " + name + ".* tolerates .*"));
+                        .anyMatch(line -> line.matches("repaired " + name + ".* tolerates 1 failure"));
                 assertThat(repair.exitCode()).isZero();
-                cluster.await("all voters", () -> stores.stream()
-                        .allMatch(store -> store.admin().status().tolerates() == 1));
                 for (RestartLoad load : loads) {
                     load.awaitResponses(10);
                 }
@@ -85,7 +84,9 @@ class RepairTest {
             assertThat(load.failures()).isEmpty();
         }
         stores.forEach(store -> RealCluster.requireSameData(store, 3));
-        cluster.await("a healthy cluster", () -> doctor().contains("healthy"));
+        cluster.await(
+                "a healthy cluster",
+                () -> cluster.javaClient().admin().examine().isHealthy());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -17,17 +18,16 @@ final class RestartLoad {
         String submit(String command) throws IOException;
     }
 
-    /** The pause between two requests, which leaves CPU time for starting nodes. */
-    private static final long PAUSE_NANOS = 5_000_000;
-
     private final String name;
+    private final Duration pause;
     private final Client client;
     private final List<String> failures = new ArrayList<>();
     private final Thread thread;
     private long responses;
     private volatile boolean isOver;
 
-    private RestartLoad(String name, Client client) {
+    private RestartLoad(String name, Duration pause, Client client) {
+        this.pause = pause;
         this.name = name;
         this.client = client;
         this.thread = new Thread(this::run, name);
@@ -35,7 +35,12 @@ final class RestartLoad {
     }
 
     static RestartLoad of(String name, Client client) {
-        RestartLoad load = new RestartLoad(name, client);
+        return of(name, Duration.ofMillis(5), client);
+    }
+
+    /** @param pause that between two requests, which leaves CPU time for starting nodes */
+    static RestartLoad of(String name, Duration pause, Client client) {
+        RestartLoad load = new RestartLoad(name, pause, client);
         load.thread.start();
         return load;
     }
@@ -46,7 +51,7 @@ final class RestartLoad {
             expected++;
             expected = ask("INCR " + name, expected);
             expected = ask("GET " + name, expected);
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(pause.toNanos());
         }
     }
 
