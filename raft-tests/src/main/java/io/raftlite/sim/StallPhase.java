@@ -5,7 +5,6 @@ import io.raftlite.Message;
 import io.raftlite.NodeId;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Checks liveness while members run but do not work. With a fault at one voter, the others must take writes in time. With a fault at
@@ -36,6 +35,7 @@ final class StallPhase {
     private final Simulation world;
     private final RegisterWorkload clients;
     private final Lots random;
+    private long firstHandoverNanos = Long.MAX_VALUE;
 
     StallPhase(Simulation world, RegisterWorkload clients, Lots random) {
         this.world = world;
@@ -87,10 +87,13 @@ final class StallPhase {
 
     /** The successor that is chosen first does not take over, so the leader must try again. */
     private void failFirstHandover(long timeoutNanos) {
-        AtomicLong firstNanos = new AtomicLong(Long.MAX_VALUE);
-        world.network()
-                .drop(message -> message instanceof Message.TimeoutNow
-                        && world.now() - firstNanos.accumulateAndGet(world.now(), Math::min) <= timeoutNanos);
+        world.network().drop(message -> {
+            if (!(message instanceof Message.TimeoutNow)) {
+                return false;
+            }
+            firstHandoverNanos = Math.min(firstHandoverNanos, world.now());
+            return world.now() - firstHandoverNanos <= timeoutNanos;
+        });
     }
 
     private void stallAll(Fault fault) {

@@ -105,13 +105,13 @@ public final class HttpCaller implements AutoCloseable {
         private volatile @Nullable Future<?> nextCheck;
 
         /** Cancels a call at a deadline that may move, which OkHttp's own timeout cannot. */
-        private void follow(Call call, AttemptDeadline deadline) {
+        private void follow(AttemptDeadline deadline, Call call) {
             hasTimedOut = deadline.check();
             if (hasTimedOut) {
                 call.cancel();
             } else {
                 Duration pause = Duration.ofNanos(deadline.nextNanos() - System.nanoTime());
-                nextCheck = Timer.OF_CLIENTS.schedule(pause, () -> follow(call, deadline));
+                nextCheck = Timer.OF_CLIENTS.schedule(pause, () -> follow(deadline, call));
             }
         }
 
@@ -419,7 +419,7 @@ public final class HttpCaller implements AutoCloseable {
         Call call = client.newCall(request.build());
         call.timeout().timeout(Math.max(1, deadline.leftAtMost().toMillis()), TimeUnit.MILLISECONDS);
         if (deadline.mayMove()) {
-            progress(call).follow(call, deadline);
+            progress(call).follow(deadline, call);
         }
         return call;
     }
