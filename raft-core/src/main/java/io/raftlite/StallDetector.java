@@ -29,6 +29,7 @@ final class StallDetector {
 
     private long asideUntilNanos;
     private boolean isQuerying;
+    private long excusedUntilNanos;
 
     /** The last leader that has handed over to this server, and its term. */
     private NodeId predecessor = NodeId.NONE;
@@ -50,6 +51,7 @@ final class StallDetector {
         StallDetector copy = new StallDetector(copyOfServer, commit.copy(), apply.copy());
         copy.steps = steps;
         copy.isQuerying = isQuerying;
+        copy.excusedUntilNanos = excusedUntilNanos;
         copy.predecessor = predecessor;
         copy.predecessorTerm = predecessorTerm;
         copy.asideUntilNanos = asideUntilNanos;
@@ -61,16 +63,21 @@ final class StallDetector {
         apply.update(server.cursor().appliedIndex(), server.commitIndex(), now);
     }
 
+    /** With the default timeouts this is 10 s, so a client that retries has a successor within 15 s. */
+    long maxExcuseNanos() {
+        return timeoutNanos * 5 / 2;
+    }
+
     void querying(boolean isRunning) {
+        if (isRunning && !isQuerying) {
+            excusedUntilNanos = server.now() + maxExcuseNanos();
+        }
         isQuerying = isRunning;
     }
 
-    /**
-     * Returns for how long a running query may postpone a handover; 0 if none runs. With the default timeouts it is 10 s, so a client
-     * that retries has a successor within 15 s.
-     */
-    long queryTimeoutNanos() {
-        return isQuerying ? timeoutNanos * 5 / 2 : 0;
+    /** Returns for how much longer a running query may postpone a handover; 0 if none runs. */
+    long queryExcuseNanos(long now) {
+        return isQuerying ? Math.max(0, excusedUntilNanos - now) : 0;
     }
 
     Lag commit() {

@@ -73,9 +73,10 @@ final class StallHandover {
         long behindNanos = now - overtakenNanos;
         long timeoutNanos = server.stalls().leaderTimeoutNanos();
         // After a query, the state machine needs a moment for the entries that have waited behind it.
-        excusedNanos = Math.max(
-                excusedNanos,
-                Math.min(behindNanos + timeoutNanos, server.stalls().queryTimeoutNanos()));
+        long graceNanos = Math.min(timeoutNanos, server.stalls().queryExcuseNanos(now));
+        excusedNanos = Math.min(
+                Math.max(excusedNanos, behindNanos + graceNanos),
+                server.stalls().maxExcuseNanos());
         boolean isMuchSlower = behindNanos >= Math.max(timeoutNanos, excusedNanos) && 2 * behindNanos >= waitedNanos;
         return isMuchSlower ? ahead : Optional.empty();
     }

@@ -359,6 +359,7 @@ final class ApplyQueue {
             workers.loop().execute(() -> {
                 if (!hasMore) {
                     queries.end();
+                    raft.querying(false);
                 }
                 served.forEach(requests::remove);
             });

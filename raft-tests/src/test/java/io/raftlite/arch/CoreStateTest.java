@@ -67,6 +67,7 @@ class CoreStateTest {
             "Progress.isStarved",
             "Progress.lostSinceNanos",
             "StallDetector.asideUntilNanos",
+            "StallDetector.excusedUntilNanos",
             "StallDetector.isQuerying",
             "StallDetector.predecessor",
             "StallDetector.predecessorTerm",

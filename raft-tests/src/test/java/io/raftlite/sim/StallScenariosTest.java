@@ -100,6 +100,17 @@ class StallScenariosTest {
     }
 
     @Test
+    void the_ten_seconds_count_from_the_start_of_the_query() {
+        first.slowMachine(HOUR_NANOS);
+        var unused = first.read(ByteBuffer.allocate(1), Consistency.STALE, 0);
+        cluster.run(Duration.ofSeconds(6));
+
+        submitAndRun(first, 6);
+
+        assertThat(cluster.awaitLeader()).isNotSameAs(first);
+    }
+
+    @Test
     void a_running_query_outlasts_the_request_timeout_only_for_the_allowed_time() {
         Simulation single = Simulation.of(1).start();
         SimServer server = single.awaitLeader();
