@@ -60,7 +60,8 @@ class LifecycleFaultsTest {
             34_003_540L,
             34_004_798L,
             17_986_077_560_036L,
-            17_986_077_560_555L);
+            17_986_077_560_555L,
+            17_986_230_950_052L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 

@@ -175,6 +175,7 @@ final class LifecycleFounders {
 
     private boolean hasRunningSurvivor(GroupHistory root) {
         return RecoveryChecker.survivingMembers(root).stream()
+                .filter(copy -> !copy.host.isAskedToStop())
                 .anyMatch(copy -> copy.runs() && copy.isRecovered() && root.founders.contains(copy.id()));
     }
 

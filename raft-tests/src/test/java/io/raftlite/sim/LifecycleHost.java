@@ -495,6 +495,11 @@ final class LifecycleHost implements SimMachine {
         return listeningSinceNanos;
     }
 
+    /** Returns whether a stop was requested; its groups may not have noticed that yet. */
+    boolean isAskedToStop() {
+        return program != null && program.isClosing();
+    }
+
     List<GroupCopy> trash() {
         return trash;
     }
