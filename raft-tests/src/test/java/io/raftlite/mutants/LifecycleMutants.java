@@ -20,17 +20,17 @@ final class LifecycleMutants {
             Map.entry("the catalog ignores the names of fixed groups", 81L),
             Map.entry("a removed node keeps its deleted groups", 40L),
             Map.entry("a name is used again while its deleted group may serve", 149L),
-            Map.entry("a report brings a deleted group back", 14L),
+            Map.entry("a report brings a deleted group back", 55L),
             Map.entry("a stored plan does not isolate its survivor", 15L),
             Map.entry("a survivor does not ask the lost nodes again", 15L),
-            Map.entry("a majority of the survivors elects the first leader", 395L),
-            Map.entry("a recovery ignores a move that only the catalog knows", 193L),
+            Map.entry("a majority of the survivors elects the first leader", 661L),
+            Map.entry("a recovery ignores a move that only the catalog knows", 68L),
             Map.entry("wiped founders of several voters go on", 129L),
             Map.entry("a wiped founder takes its recovered cluster for another one", 261L),
-            Map.entry("a log file that was cut passes for a crash", 108L),
-            Map.entry("a missing last log file passes for a shorter log", 247L),
+            Map.entry("a log file that was cut passes for a crash", 3L),
+            Map.entry("a missing last log file passes for a shorter log", 294L),
             Map.entry("a log from a backup forgets its keys", 6512L),
-            Map.entry("two logs from one backup begin at one index", 369L),
+            Map.entry("two logs from one backup begin at one index", 427L),
             Map.entry("a second plan keeps the orders of the first", 107L));
 
     private LifecycleMutants() {}
