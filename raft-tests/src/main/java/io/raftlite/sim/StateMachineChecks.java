@@ -108,7 +108,7 @@ final class StateMachineChecks {
             try {
                 check(List.of(this::buildLog));
             } catch (SimulationException broken) {
-                blameChance(broken);
+                blameChance(broken, this::applyIsDeterministic);
             }
             check(List.of(this::newMachinesAreEmpty, this::applyIsDeterministic));
             checkOtherRules();
@@ -118,10 +118,14 @@ final class StateMachineChecks {
         }
     }
 
-    /** Throws that {@code apply} is not deterministic if the log so far shows that, and otherwise the failure. */
-    private void blameChance(SimulationException broken) {
+    /**
+     * Throws that {@code apply} is not deterministic if the log so far shows that, and otherwise the failure.
+     *
+     * @param first keeps what was observed before the failure, if anything: a clock that has ticked since may now stand still
+     */
+    private void blameChance(SimulationException broken, Runnable first) {
         try {
-            check(List.of(this::applyIsDeterministic));
+            check(List.of(first));
             check(Collections.nCopies(ATTEMPTS, this::applyAgain));
         } catch (SimulationException other) {
             throw other.getCause() instanceof NotDeterministic ? other : broken;
@@ -142,7 +146,7 @@ final class StateMachineChecks {
                             ? new DatabaseChecks(factory, resources, steps, queryBytes, queryMillis, random).rules()
                             : List.of(this::snapshotIsAPointInTime, this::restoreReplacesAll));
         } catch (SimulationException broken) {
-            blameChance(broken);
+            blameChance(broken, this::applyAgain);
         }
     }
 

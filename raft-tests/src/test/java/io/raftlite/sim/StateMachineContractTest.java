@@ -204,6 +204,31 @@ class StateMachineContractTest {
     }
 
     @Test
+    void a_clock_that_ticks_once_during_another_rule_is_blamed_on_apply() {
+        int[] seconds = new int[1];
+
+        assertBroken(
+                () -> new WordListMachine() {
+                    private boolean isRestored;
+
+                    @Override
+                    public void restore(InputStream snapshot) throws IOException {
+                        super.restore(snapshot);
+                        isRestored = true;
+                    }
+
+                    @Override
+                    public ByteBuffer apply(long index, ByteBuffer command) {
+                        super.apply(index, command);
+                        ByteBuffer now = bytes("second " + seconds[0]);
+                        seconds[0] = isRestored ? 1 : seconds[0];
+                        return now;
+                    }
+                },
+                "apply is deterministic: ");
+    }
+
+    @Test
     void a_snapshot_that_depends_on_the_clock_is_reported() {
         assertBroken(
                 () -> new WordListMachine() {
