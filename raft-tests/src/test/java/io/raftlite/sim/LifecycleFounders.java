@@ -7,6 +7,7 @@ import io.raftlite.node.NodeInternals;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The operator of a {@link LifecycleRun} who starts founders on empty disks beside their cluster, and then follows their advice. */
 final class LifecycleFounders {
@@ -158,12 +159,15 @@ final class LifecycleFounders {
             if (copy == null
                     || !copy.runs()
                     || !NodeInternals.isRecoveredElsewhere(copy.node)
-                    || !hasRunningSurvivor(root)) {
+                    || runningSurvivors(root).findAny().isEmpty()) {
                 continue;
             }
-            run.note(() -> "the doctor advises: restart " + host.id());
-            host.stop(0);
-            run.threads().await(() -> hasJoined(host), 60 * SECOND);
+            boolean areSurvivorsStopping = runningSurvivors(root).allMatch(other -> other.host.isAskedToStop());
+            restart(host);
+            if (areSurvivorsStopping && !hasJoined(host)) {
+                // The founder has reached no survivor, so the doctor repeats its advice.
+                restart(host);
+            }
             checker.require(
                     hasJoined(host), root, "a founder does not join the recovered cluster after a restart", copy);
             run.count(LifecycleSituation.LOST_FOUNDER_JOINED_AFTER_A_RESTART, true);
@@ -173,10 +177,15 @@ final class LifecycleFounders {
         }
     }
 
-    private boolean hasRunningSurvivor(GroupHistory root) {
+    private void restart(LifecycleHost host) {
+        run.note(() -> "the doctor advises: restart " + host.id());
+        host.stop(0);
+        run.threads().await(() -> hasJoined(host), 60 * SECOND);
+    }
+
+    private static Stream<GroupCopy> runningSurvivors(GroupHistory root) {
         return RecoveryChecker.survivingMembers(root).stream()
-                .filter(copy -> !copy.host.isAskedToStop())
-                .anyMatch(copy -> copy.runs() && copy.isRecovered() && root.founders.contains(copy.id()));
+                .filter(copy -> copy.runs() && copy.isRecovered() && root.founders.contains(copy.id()));
     }
 
     private boolean hasJoined(LifecycleHost host) {
