@@ -3,6 +3,7 @@ package io.raftlite.node.http;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.PlainHttp;
 import io.raftlite.http.Security;
+import io.raftlite.node.http.TargetMonitor.Health;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.Forwarding;
@@ -18,8 +19,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -107,9 +106,6 @@ public final class RequestForwarder implements AutoCloseable {
 
     /** Counts the requests of a {@link WaitingRoute}. They leave half of the slots to other requests, such as the commands that they wait for. */
     private final ByteBudget waitSlots = new ByteBudget(slots.open().maxBytes() / 2);
-
-    /** The ports that have closed the connection of their latest probe, as a node does after SIGTERM. */
-    private final Set<HttpUrl> stopping = ConcurrentHashMap.newKeySet();
 
     private final TargetMonitor monitor = new TargetMonitor(this::probe, CHECK_PERIOD, THREADS);
 
@@ -262,8 +258,7 @@ public final class RequestForwarder implements AutoCloseable {
             try (waitSlot;
                     slot;
                     memory) {
-                Optional<Target> target =
-                        monitor.find(targets, Target::base, base -> stopping.contains(TargetMonitor.port(base)));
+                Optional<Target> target = monitor.find(targets, Target::base);
                 if (target.isEmpty()) {
                     request.refuse(refusal.get());
                 } else {
@@ -279,19 +274,16 @@ public final class RequestForwarder implements AutoCloseable {
         });
     }
 
-    /** Returns whether a group runs, or a port responds at all: a node that has halted still reports why. */
-    private boolean probe(HttpUrl base) {
+    /** A group must run, but a port needs only to respond: a node that has halted still reports why. */
+    private Health probe(HttpUrl base) {
         Request request = new Request.Builder().url(base + "livez").build();
         try (Response response = probes.get().newCall(request).execute()) {
-            if ("close".equalsIgnoreCase(response.header(Headers.CONNECTION_STRING))) {
-                stopping.add(TargetMonitor.port(base));
-            } else {
-                stopping.remove(TargetMonitor.port(base));
+            if (!response.isSuccessful() && !base.encodedPath().equals("/")) {
+                return Health.DOWN;
             }
-            return response.isSuccessful() || base.encodedPath().equals("/");
+            return "close".equalsIgnoreCase(response.header(Headers.CONNECTION_STRING)) ? Health.STOPPING : Health.UP;
         } catch (IOException unreachable) {
-            stopping.remove(TargetMonitor.port(base));
-            return false;
+            return Health.DOWN;
         }
     }
 

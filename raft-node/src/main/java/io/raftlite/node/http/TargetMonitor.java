@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import okhttp3.HttpUrl;
 
 /**
@@ -34,6 +33,16 @@ final class TargetMonitor {
         void cancel();
     }
 
+    /** The result of a probe. */
+    enum Health {
+        UP,
+        /** It responds, but has closed the connection, as a node does after SIGTERM. */
+        STOPPING,
+        DOWN
+    }
+
+    private record Passed(long nanos, Health health) {}
+
     /** How many probes in a row a port must miss before its requests are canceled. */
     static final int MAX_MISSES = 5;
 
@@ -41,12 +50,12 @@ final class TargetMonitor {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_REMEMBERED = 4_096;
 
-    private final Predicate<HttpUrl> probe;
+    private final Function<HttpUrl, Health> probe;
     private final Duration period;
     private final Executor threads;
 
-    /** When each base, which is the port of a node or one of its groups, last passed a probe. */
-    private final Map<HttpUrl, Long> probedNanos = new ConcurrentHashMap<>();
+    /** The latest probe of each base that has passed it. A base is the port of a node, or one of its groups. */
+    private final Map<HttpUrl, Passed> passed = new ConcurrentHashMap<>();
 
     private final Map<HttpUrl, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
 
@@ -59,10 +68,10 @@ final class TargetMonitor {
     private final Map<HttpUrl, Integer> misses = new HashMap<>();
 
     /**
-     * @param probe returns whether a base responds; blocks
+     * @param probe blocks
      * @param period the pause between the probes of a port that owes a response
      */
-    TargetMonitor(Predicate<HttpUrl> probe, Duration period, Executor threads) {
+    TargetMonitor(Function<HttpUrl, Health> probe, Duration period, Executor threads) {
         this.probe = probe;
         this.period = period;
         this.threads = threads;
@@ -70,11 +79,9 @@ final class TargetMonitor {
 
     /**
      * Returns a target that has passed a probe within the last second; the one that did so last comes first. A body can be sent only
-     * once, and the outcome of a write at a paused node would be unknown. Blocks.
-     *
-     * @param isStopping whether a base was about to stop at its latest probe, so that it is only the last choice
+     * once, and the outcome of a write at a paused node would be unknown. One that is stopping is the last choice. Blocks.
      */
-    <T> Optional<T> find(List<T> targets, Function<T, HttpUrl> base, Predicate<HttpUrl> isStopping) {
+    <T> Optional<T> find(List<T> targets, Function<T, HttpUrl> base) {
         Optional<T> lastChoice = Optional.empty();
         long begunNanos = System.nanoTime();
         List<Map.Entry<T, Long>> byAge = targets.stream()
@@ -84,7 +91,7 @@ final class TargetMonitor {
         for (Map.Entry<T, Long> next : byAge) {
             if (next.getValue() < FRESH_NANOS
                     || (System.nanoTime() - begunNanos < SEARCH_NANOS && passes(base.apply(next.getKey())))) {
-                if (!isStopping.test(base.apply(next.getKey()))) {
+                if (!isStopping(base.apply(next.getKey()))) {
                     return Optional.of(next.getKey());
                 }
                 lastChoice = Optional.of(next.getKey());
@@ -94,8 +101,13 @@ final class TargetMonitor {
     }
 
     private long ageNanos(HttpUrl base, long nowNanos) {
-        Long probed = probedNanos.get(base);
-        return probed == null ? Long.MAX_VALUE : nowNanos - probed;
+        Passed latest = passed.get(base);
+        return latest == null ? Long.MAX_VALUE : nowNanos - latest.nanos;
+    }
+
+    private boolean isStopping(HttpUrl base) {
+        Passed latest = passed.get(base);
+        return latest != null && latest.health == Health.STOPPING;
     }
 
     /** Probes a base. Requests that arrive together share one probe, which may need a connection and a TLS handshake. */
@@ -116,14 +128,15 @@ final class TargetMonitor {
     }
 
     private boolean probeAndRecord(HttpUrl base) {
-        if (!probe.test(base)) {
-            probedNanos.remove(base);
+        Health health = probe.apply(base);
+        if (health == Health.DOWN) {
+            passed.remove(base);
             return false;
         }
-        if (probedNanos.size() >= MAX_REMEMBERED) {
-            probedNanos.clear();
+        if (passed.size() >= MAX_REMEMBERED) {
+            passed.clear();
         }
-        probedNanos.put(base, System.nanoTime());
+        passed.put(base, new Passed(System.nanoTime(), health));
         return true;
     }
 
@@ -137,7 +150,7 @@ final class TargetMonitor {
         try {
             checkLater();
             if (!send.getAsBoolean()) {
-                probedNanos.remove(base);
+                passed.remove(base);
             }
         } finally {
             inFlight.remove(request);

@@ -3,6 +3,7 @@ package io.raftlite.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.node.http.TargetMonitor.Health;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,10 @@ class TargetMonitorTest {
                 served.complete(false);
             }
         };
-        new TargetMonitor(port -> passes.test(probes.incrementAndGet()), Duration.ofMillis(1), Runnable::run)
+        new TargetMonitor(
+                        port -> passes.test(probes.incrementAndGet()) ? Health.UP : Health.DOWN,
+                        Duration.ofMillis(1),
+                        Runnable::run)
                 .send(GROUP, request, () -> served.orTimeout(1, TimeUnit.MINUTES)
                         .join());
     }
@@ -50,9 +54,10 @@ class TargetMonitorTest {
     @Test
     void requests_that_arrive_together_share_a_probe() throws InterruptedException {
         TargetMonitor monitor = new TargetMonitor(
-                base -> probes.incrementAndGet() > 0 && served.join(), Duration.ofMinutes(1), Runnable::run);
-        List<Thread> requests = Stream.generate(
-                        () -> new Thread(() -> monitor.find(List.of(GROUP), base -> base, base -> false)))
+                base -> probes.incrementAndGet() > 0 && served.join() ? Health.UP : Health.DOWN,
+                Duration.ofMinutes(1),
+                Runnable::run);
+        List<Thread> requests = Stream.generate(() -> new Thread(() -> monitor.find(List.of(GROUP), base -> base)))
                 .limit(3)
                 .toList();
 
@@ -70,11 +75,11 @@ class TargetMonitorTest {
     @Test
     void a_target_that_is_about_to_stop_is_the_last_choice() {
         HttpUrl other = HttpUrl.get("http://localhost:5002/groups/orders/");
-        TargetMonitor monitor = new TargetMonitor(base -> true, Duration.ofMinutes(1), Runnable::run);
+        TargetMonitor monitor = new TargetMonitor(
+                base -> base.equals(GROUP) ? Health.STOPPING : Health.UP, Duration.ofMinutes(1), Runnable::run);
 
-        assertThat(monitor.find(List.of(GROUP), base -> base, GROUP::equals)).contains(GROUP);
-        assertThat(monitor.find(List.of(GROUP, other), base -> base, GROUP::equals))
-                .contains(other);
+        assertThat(monitor.find(List.of(GROUP), base -> base)).contains(GROUP);
+        assertThat(monitor.find(List.of(GROUP, other), base -> base)).contains(other);
     }
 
     @Test
