@@ -1,10 +1,13 @@
 package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * When a request at one node times out. That of a query moves on while the node works on it: another node would take as long, and its
@@ -49,34 +52,42 @@ public final class AttemptDeadline {
         if (mayAsk() && now - nextNanos() >= 0) {
             hasAsked = true;
             Deadline deadline = Deadline.in(Duration.ofNanos(dueNanos - now), now);
-            var unused = ask(node, deadline).thenAccept(status -> askOthers(status, deadline));
+            var unused = ask(node, deadline)
+                    .thenAccept(response -> others(response).forEach(other -> {
+                        var alsoUnused = ask(other, deadline);
+                    }));
         }
         return false;
     }
 
-    private CompletableFuture<StatusResponse> ask(URI address, Deadline deadline) {
-        return StreamingCall.status(caller.get(address, StatusResponse.PATH, deadline.left()))
-                .thenApply(this::take);
+    private CompletableFuture<NodeResponse> ask(URI address, Deadline deadline) {
+        return caller.get(address, StatusResponse.PATH, deadline.left()).thenApply(response -> {
+            take(status(response));
+            return response;
+        });
     }
 
-    /** Behind a load balancer, another node than the one with the query may have sent this status. */
-    private void askOthers(StatusResponse status, Deadline deadline) {
-        if (!status.url().equals(node.toString())) {
-            status.members().stream()
-                    .filter(member -> !member.self())
-                    .flatMap(member -> Endpoint.member(member.url()).stream())
-                    .forEach(member -> {
-                        var unused = ask(member, deadline);
-                    });
+    private static StatusResponse status(NodeResponse response) {
+        return response.isSuccess() ? RecordJson.read(StatusResponse.class, response.json()) : StatusResponse.NONE;
+    }
+
+    /** Returns who else may have the query: a node without the group forwards it, and a load balancer picks any node. */
+    private List<URI> others(NodeResponse response) {
+        StatusResponse status = status(response);
+        if (status.url().equals(node.toString())) {
+            return List.of();
         }
+        Stream<URI> members = status.members().stream()
+                .filter(member -> !member.self())
+                .flatMap(member -> Endpoint.member(member.url()).stream());
+        return Stream.concat(members, response.otherNodes().stream()).toList();
     }
 
-    private synchronized StatusResponse take(StatusResponse status) {
+    private synchronized void take(StatusResponse status) {
         if (hasAsked && status.runsQueryWithin(System.nanoTime() - sentNanos)) {
             dueNanos += Math.min(periodNanos, limitNanos - dueNanos);
             hasAsked = false;
         }
-        return status;
     }
 
     Duration leftAtMost() {

@@ -47,10 +47,17 @@ class AttemptDeadlineTest {
         assertThat(first.received(READ)).hasSize(1);
     }
 
-    @Test
-    void behind_a_load_balancer_any_member_may_have_the_query() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void behind_a_load_balancer_or_a_node_without_the_group_any_member_may_have_the_query(boolean hasGroup)
+            throws Exception {
         try (FakeNode member = new FakeNode().on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""))) {
-            first.on(StatusResponse.PATH, status(",\"members\":[{\"url\":\"" + member.url() + "\"}]"));
+            first.on(
+                    StatusResponse.PATH,
+                    hasGroup
+                            ? status(",\"members\":[{\"url\":\"" + member.url() + "\"}]")
+                            : new FakeNode.Response(
+                                    404, "{\"code\":\"no-group\",\"nodes\":[\"" + member.url() + "\"]}"));
 
             var unused = client.read(ByteBuffer.allocate(1));
             second.awaitSilenced();
