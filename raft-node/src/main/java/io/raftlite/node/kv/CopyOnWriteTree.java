@@ -2,10 +2,9 @@ package io.raftlite.node.kv;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An AVL tree: the heights of two siblings differ by at most one, so a path has at most 1.44 log2(n) nodes. G. M.
  * Adelson-Velsky, E. M. Landis: <i>An algorithm for the organization of information</i>, 1962; with path copying as in
  * J. R. Driscoll, N. Sarnak, D. D. Sleator, R. E. Tarjan: <i>Making Data Structures Persistent</i>, 1989. A value that
- * no copy shares is changed in place, because most commands set an existing key. Recently used keys are found in a
- * table, without a search in the tree.
+ * no copy shares is changed in place, because most commands set an existing key.
  *
  * <p>Not thread-safe; each copy may be used by another thread.
  */
@@ -29,15 +27,14 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     private static final class Owner {}
 
     /** Holds a key and its value. It stays the same object when the tree's nodes are replaced. */
-    private static final class Cell<K, V> {
-        private final K key;
+    private static final class Cell<K, V> extends LookupCache.Entry<K> {
         private final Owner owner;
         private V value;
         /** The cached size of the value, because reading the old value would be a cache miss for each command. */
         private int valueBytes;
 
         Cell(K key, V value, int valueBytes, Owner owner) {
-            this.key = key;
+            super(key);
             this.value = value;
             this.valueBytes = valueBytes;
             this.owner = owner;
@@ -58,11 +55,13 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
         }
     }
 
-    private static final int MAX_RECENT = 1 << 16;
-
     private final ToLongFunction<K> keyBytes;
     private final ToLongFunction<V> valueBytes;
-    private final Map<K, Cell<K, V>> recent = new HashMap<>();
+    private final LookupCache<K, Cell<K, V>> cache = new LookupCache<>();
+
+    /** How many maps may share values with this one, itself included. They all have this counter. */
+    private final AtomicInteger sharers;
+
     private @Nullable Node<K, V> root;
     private long size;
     private long bytes;
@@ -75,18 +74,32 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
      * @param valueBytes estimates the memory of a value
      */
     CopyOnWriteTree(ToLongFunction<K> keyBytes, ToLongFunction<V> valueBytes) {
+        this(keyBytes, valueBytes, new AtomicInteger());
+    }
+
+    private CopyOnWriteTree(ToLongFunction<K> keyBytes, ToLongFunction<V> valueBytes, AtomicInteger sharers) {
+        this.sharers = sharers;
+        sharers.incrementAndGet();
         this.keyBytes = keyBytes;
         this.valueBytes = valueBytes;
     }
 
     /** Returns an independent map with the same keys and values. */
     CopyOnWriteTree<K, V> copy() {
-        CopyOnWriteTree<K, V> copy = new CopyOnWriteTree<>(keyBytes, valueBytes);
+        CopyOnWriteTree<K, V> copy = new CopyOnWriteTree<>(keyBytes, valueBytes, sharers);
         copy.root = root;
         copy.size = size;
         copy.bytes = bytes;
         owner = new Owner();
         return copy;
+    }
+
+    /**
+     * Lets the last map that shares values with this copy change them in place again. Call it once at most, on any thread. From
+     * then on, this copy keeps its keys, but may show later values.
+     */
+    void release() {
+        sharers.decrementAndGet();
     }
 
     /** Provides the keys of a new map. */
@@ -103,6 +116,7 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     void fill(long count, Source<K, V> source) throws IOException {
         root = build(count, source);
         size = count;
+        cache.fit(size);
     }
 
     /**
@@ -147,11 +161,11 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     }
 
     private @Nullable Cell<K, V> find(K key) {
-        Cell<K, V> cell = recent.get(key);
+        Cell<K, V> cell = cache.get(key);
         if (cell == null) {
             cell = walkTo(key);
             if (cell != null) {
-                note(cell);
+                cache.add(cell);
             }
         }
         return cell;
@@ -185,16 +199,9 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
         return best;
     }
 
-    private void note(Cell<K, V> cell) {
-        recent.put(cell.key, cell);
-        if (recent.size() > MAX_RECENT) {
-            recent.clear();
-        }
-    }
-
     void put(K key, V value) {
         Cell<K, V> known = find(key);
-        if (known != null && known.owner == owner) {
+        if (known != null && (known.owner == owner || sharers.get() == 1)) {
             int now = (int) valueBytes.applyAsLong(value);
             bytes += now - known.valueBytes;
             known.value = value;
@@ -203,9 +210,15 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
         }
         Cell<K, V> cell = cell(known == null ? key : known.key, value);
         bytes += cell.valueBytes - (known == null ? -keyBytes.applyAsLong(key) : known.valueBytes);
-        size += known == null ? 1 : 0;
+        if (known == null) {
+            // A new key is cached at its first use: a reference from the old table to a new object is work for the
+            // collector.
+            cache.fit(++size);
+        } else {
+            cache.remove(known);
+            cache.add(cell);
+        }
         root = put(root, cell);
-        note(cell);
     }
 
     private static <K extends Comparable<K>, V> Node<K, V> put(@Nullable Node<K, V> node, Cell<K, V> cell) {
@@ -229,8 +242,8 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
         }
         bytes -= keyBytes.applyAsLong(key) + known.valueBytes;
         root = remove(root, key);
-        recent.remove(key);
-        size--;
+        cache.remove(known);
+        cache.fit(--size);
         return true;
     }
 

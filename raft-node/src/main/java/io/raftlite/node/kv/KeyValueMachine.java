@@ -5,9 +5,7 @@ import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -34,7 +32,6 @@ public final class KeyValueMachine implements StateMachine {
     static final int MAX_LISTING_BYTES = 1 << 20;
 
     private static final int MAX_MATCHING_WAITERS = 100;
-    private static final int BUFFER_BYTES = 64 << 10;
 
     /** Leases that expire within one step share an entry of the log. */
     private static final long EXPIRY_STEP_MILLIS = 25;
@@ -196,10 +193,12 @@ public final class KeyValueMachine implements StateMachine {
 
     /**
      * Captures the store in constant time, and returns a function that measures the keys with a prefix, in bytes of memory.
-     * It may run on any thread.
+     * It may run on any thread. A value that has changed since may count with its new size.
      */
     public ToLongFunction<String> sizes() {
-        return keys.capture()::sizeBytes;
+        Keyspace.Captured held = keys.capture();
+        held.values().release();
+        return held::sizeBytes;
     }
 
     /** Returns the number of keys; only for the applier's thread, like the following methods. */
@@ -382,29 +381,12 @@ public final class KeyValueMachine implements StateMachine {
         };
     }
 
-    /**
-     * Captures the store, and the current load, if any: two stores in the format of {@link StoreFormat}, and the load's
-     * id. If there was a command of a {@link CommandKind}, the highest level and the leases follow.
-     */
     @Override
     public Snapshot snapshot() {
         if (restoring) {
             throw new IllegalStateException("the store is incomplete, because a snapshot could not be read");
         }
-        Keyspace.Captured held = keys.capture();
-        Load.State heldLoad = load.copy();
-        int heldLevel = level;
-        return out -> {
-            DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
-            StoreFormat.write(held.values(), held.leasedKeys(), data);
-            data.writeLong(heldLoad.id());
-            StoreFormat.write(heldLoad.values(), 0, data);
-            if (heldLevel > 0) {
-                data.writeByte(heldLevel);
-                LeaseFormat.write(held, data);
-            }
-            data.flush();
-        };
+        return new StoreSnapshot(keys.capture(), load.copy(), level);
     }
 
     @Override
@@ -419,7 +401,7 @@ public final class KeyValueMachine implements StateMachine {
         keys = new Keyspace(changes);
         load = Load.State.none();
         level = 0;
-        DataInputStream in = new DataInputStream(new BufferedInputStream(snapshot, BUFFER_BYTES));
+        DataInputStream in = new DataInputStream(new BufferedInputStream(snapshot, StoreSnapshot.BUFFER_BYTES));
         keys.readStore(in);
         load = new Load.State(in.readLong(), StoreFormat.read(in));
         int next = in.read();

@@ -17,6 +17,7 @@ import io.raftlite.replica.StateMachine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
@@ -137,15 +138,25 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     public Snapshot snapshot() {
         Snapshot state = machine.snapshot();
         long replacedBefore = replacedIndex;
-        return out -> state.writeTo(new FilterOutputStream(out) {
+        return new Snapshot() {
             @Override
-            public void write(byte[] bytes, int offset, int count) throws IOException {
-                if (replacedIndex != replacedBefore) {
-                    throw new IOException("a backup has replaced the store meanwhile; try again");
-                }
-                out.write(bytes, offset, count);
+            public void writeTo(OutputStream out) throws IOException {
+                state.writeTo(new FilterOutputStream(out) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int count) throws IOException {
+                        if (replacedIndex != replacedBefore) {
+                            throw new IOException("a backup has replaced the store meanwhile; try again");
+                        }
+                        out.write(bytes, offset, count);
+                    }
+                });
             }
-        });
+
+            @Override
+            public void release() {
+                state.release();
+            }
+        };
     }
 
     @Override

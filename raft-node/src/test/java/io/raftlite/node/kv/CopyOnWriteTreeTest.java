@@ -92,6 +92,12 @@ class CopyOnWriteTreeTest {
                         trees.add(trees.get(place).copy());
                         models.add(new TreeMap<>(models.get(place)));
                     }
+                    case 3, 4 -> {
+                        if (trees.size() > 1 && seed % 2 == 0) {
+                            trees.remove(place).release();
+                            models.remove(place);
+                        }
+                    }
                     case 1, 2 ->
                         assertThat(trees.get(place).remove(key))
                                 .isEqualTo(models.get(place).remove(key) != null);
@@ -109,6 +115,41 @@ class CopyOnWriteTreeTest {
                         .isEqualTo(items(models.get(i)));
             }
         }
+    }
+
+    @Test
+    void values_change_in_place_again_once_the_last_copy_is_released() {
+        CopyOnWriteTree<String, Value> tree = Value.tree();
+        tree.put("a", new Value("old", 1));
+        tree.put("b", new Value("old", 2));
+        CopyOnWriteTree<String, Value> first = tree.copy();
+        CopyOnWriteTree<String, Value> second = tree.copy();
+
+        first.release();
+        tree.put("a", new Value("new", 3));
+        second.release();
+        tree.put("b", new Value("new", 4));
+
+        assertThat(second.get("a")).isEqualTo(new Value("old", 1));
+        assertThat(second.get("b")).isEqualTo(new Value("new", 4));
+    }
+
+    @Test
+    void keys_with_equal_hashes_keep_their_own_values() {
+        CopyOnWriteTree<String, Value> tree = Value.tree();
+        List<String> keys = List.of("AaAa", "AaBB", "BBAa", "BBBB");
+
+        for (int round = 0; round < 3; round++) {
+            var unused = tree.copy();
+            for (String key : keys) {
+                tree.put(key, new Value(key, round));
+            }
+        }
+        tree.remove("AaBB");
+
+        TreeCheck.check(tree);
+        assertThat(keys.stream().map(tree::get))
+                .containsExactly(new Value("AaAa", 2), null, new Value("BBAa", 2), new Value("BBBB", 2));
     }
 
     @Test

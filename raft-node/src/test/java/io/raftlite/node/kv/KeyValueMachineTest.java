@@ -94,6 +94,24 @@ class KeyValueMachineTest {
     }
 
     @Test
+    void a_released_snapshot_is_not_written_and_a_second_release_harms_no_other() throws IOException {
+        apply("SET x=1");
+        Snapshot released = machine.snapshot();
+        Snapshot held = machine.snapshot();
+        ByteArrayOutputStream before = new ByteArrayOutputStream();
+        held.writeTo(before);
+
+        released.release();
+        released.release();
+        apply("SET x=2");
+
+        ByteArrayOutputStream after = new ByteArrayOutputStream();
+        held.writeTo(after);
+        assertThat(after.toByteArray()).isEqualTo(before.toByteArray());
+        assertThatThrownBy(() -> released.writeTo(after)).hasMessageContaining("was released");
+    }
+
+    @Test
     void snapshot_does_not_change_with_the_commands_that_follow() throws IOException {
         apply("SET x=1");
         apply("SET y=2");

@@ -6,10 +6,11 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Checks the invariants of a {@link CopyOnWriteTree}, which are private. */
 final class TreeCheck {
@@ -29,8 +30,8 @@ final class TreeCheck {
         assertThat(tree.bytes()).isEqualTo(bytes);
         Set<Object> cells = new HashSet<>();
         height(field(tree, "root"), cells);
-        Map<K, Object> recent = field(tree, "recent");
-        assertThat(cells.containsAll(recent.values()))
+        Object[] slots = field(field(tree, "cache"), "slots");
+        assertThat(Stream.of(slots).filter(Objects::nonNull).allMatch(cells::contains))
                 .as("what is found is in the tree")
                 .isTrue();
     }
