@@ -32,8 +32,8 @@ public record Timeouts(Duration election) {
 
     /** Returns the idle timeout of a link that this node has opened; long enough for a garbage collection at the peer. */
     public Duration outboundIdle() {
-        Duration elections = election.multipliedBy(3);
-        return MIN_IDLE.compareTo(elections) > 0 ? MIN_IDLE : elections;
+        // Each read of a link asks for this, and Duration multiplies with BigDecimal.
+        return Duration.ofNanos(Math.max(MIN_IDLE.toNanos(), 3 * election.toNanos()));
     }
 
     /** Returns the idle timeout of a link that another node has opened; that node sends probes much more often. */
