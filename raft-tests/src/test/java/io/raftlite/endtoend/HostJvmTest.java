@@ -42,9 +42,7 @@ class HostJvmTest {
                 Set<String> before = state();
                 NodeConfig config = NodeConfig.builder("host", "A", Map.of("A", URI.create(args[0]))).inMemory().build();
                 try (RaftGroups node = RaftGroups.start(config); RaftClient client = RaftClient.connect(args[0])) {
-                    List<RaftNode> groups = new ArrayList<>();
-                    for (int i = 0; i < 20; i++) groups.add(node.store("g" + i));
-                    groups.forEach(group -> group.ready().join());
+                    node.store("g0").ready().join();
                     do {
                         client.group("g0").set("x", "1").join();
                     } while (asks && Runtime.version().feature() == 17 && !state().contains("directive true"));

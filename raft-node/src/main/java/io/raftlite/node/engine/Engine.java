@@ -214,9 +214,7 @@ public final class Engine implements ReplicaInternals {
         if (isOnlyFounder) {
             replica.markOnlyFounder();
         }
-        if (!host.isPlain()) {
-            InliningLimits.count(background);
-        }
+        InliningLimits.addOnce(background);
         this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), background());
         first[0] = monitor;

@@ -5,19 +5,21 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the warm-up of a process with many groups on Java 17.
+ * Shortens the warm-up of a node on Java 17.
  *
- * <p>Its optimizing compiler inlines every call that was made a hundred times. With many groups, that includes code which runs
- * once for each. So it compiles the logger, the sockets and the thread pools again into dozens of our methods, and on a small
- * machine the hot ones wait for minutes. A compiler directive keeps it from inlining our outer layers and these libraries.
- * It concerns the methods of this library alone. Later versions of Java count differently.
+ * <p>Its optimizing compiler inlines every call that was made a hundred times. So it compiles the logger, the sockets and the store
+ * again into each layer above them, and once more when the first snapshot takes a new branch. On a small machine, the hot methods wait
+ * meanwhile. A compiler directive names calls that are not inlined: those that are made once for a batch, and two on the way of a
+ * command. More of the latter would cost a warm node 4 %. Later versions of Java count differently.
+ *
+ * <p>The directive concerns the methods of this library, and those of the JDK that link lambdas.
  *
  * <p>A directive stays in the JVM for good, so an application must ask for it with {@code -Draftlite.compilerDirective=true}.
  */
@@ -25,17 +27,21 @@ public final class InliningLimits {
     private static final Logger logger = LoggerFactory.getLogger(InliningLimits.class);
 
     private static final String PROPERTY = "raftlite.compilerDirective";
-    private static final int MANY_GROUPS = 16;
-    private static final AtomicInteger GROUPS = new AtomicInteger();
+    private static final AtomicBoolean IS_ADDED = new AtomicBoolean();
 
-    private static final String DIRECTIVE = """
+    static final String DIRECTIVE = """
         [{match: "io/raftlite/*.*", c2: {inline: [
-          "-*$$Lambda*.*", "-io/raftlite/node/*.*", "-io/raftlite/http/*.*", "-io/raftlite/replica/*.*",
-          "-io/raftlite/common/*.*", "-io/raftlite/protocol/*.*", "-io/raftlite/Founding.*", "-io/raftlite/LogClock.*",
-          "-io/raftlite/Leader.*", "-io/raftlite/Replication.*", "-io/raftlite/Outbox.*", "-io/raftlite/ServerLogger.*",
-          "-org/*.*", "-io/undertow/*.*", "-sun/*.*", "-java/net/*.*", "-java/util/stream/*.*", "-java/util/Tree*.*",
-          "-java/util/concurrent/Thread*.*", "-java/util/concurrent/Sched*.*", "-java/util/concurrent/Exec*.*",
-          "-java/nio/*.put", "-java/nio/*.slice", "-java/nio/*.duplicate"]}}]
+          "-io/raftlite/node/kv/KeyValueMachine.apply", "-io/raftlite/node/kv/CopyOnWriteTree.put",
+          "-io/raftlite/Raft.ready", "-io/raftlite/Server.status", "-io/raftlite/Replication.*", "-io/raftlite/Outbox.*",
+          "-io/raftlite/ServerLogger.*", "-io/raftlite/replica/Replica.doFlush", "-io/raftlite/replica/ReadyDispatcher.*",
+          "-io/raftlite/replica/ApplyQueue.*", "-io/raftlite/replica/CommitLogger.*", "-io/raftlite/driver/*.*",
+          "-io/raftlite/node/engine/Engine.publish*", "-io/raftlite/node/engine/GroupScheduler.*", "-io/raftlite/node/host/*.*",
+          "-io/raftlite/node/storage/Log*.*", "-io/raftlite/node/storage/WriteAheadLog.*", "-io/raftlite/node/storage/File*.*",
+          "-io/raftlite/http/link/*Link*.*", "-io/raftlite/protocol/RecordJson.*", "-*$$Lambda*.run",
+          "-org/*.*", "-ch/*.*", "-com/*.*", "-io/undertow/*.*", "-sun/*.*", "-java/net/*.*", "-java/util/stream/*.*",
+          "-java/util/Tree*.*", "-java/util/concurrent/Thread*.*", "-java/util/concurrent/Sched*.*",
+          "-java/util/concurrent/Exec*.*"]}},
+         {match: ["jdk/internal/org/*.*", "java/lang/invoke/MethodType.*", "java/lang/invoke/MemberName.*"], c2: {inline: "-*.*"}}]
         """;
 
     private InliningLimits() {}
@@ -45,11 +51,9 @@ public final class InliningLimits {
         System.getProperties().putIfAbsent(PROPERTY, "true");
     }
 
-    /** Counts a group that starts in this process, and adds the directive once there are many. */
-    public static void count(Executor background) {
-        if (GROUPS.incrementAndGet() == MANY_GROUPS
-                && Runtime.version().feature() == 17
-                && Boolean.getBoolean(PROPERTY)) {
+    /** Adds the directive when the first group of this process starts, if it was asked for. */
+    public static void addOnce(Executor background) {
+        if (Runtime.version().feature() == 17 && Boolean.getBoolean(PROPERTY) && IS_ADDED.compareAndSet(false, true)) {
             background.execute(() -> {
                 try {
                     logger.debug("adds a compiler directive: {}", add());

@@ -2,12 +2,31 @@ package io.raftlite.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class InliningLimitsTest {
     /** The JVM reports a directive that it cannot parse in its output only. */
     @Test
     void the_jvm_accepts_the_directive() throws Exception {
-        assertThat(InliningLimits.add()).contains("1 compiler directives added");
+        assertThat(InliningLimits.add()).contains("2 compiler directives added");
+    }
+
+    /** The JVM ignores a pattern that matches nothing, as after a rename. */
+    @Test
+    void each_class_and_method_that_the_directive_names_exists() throws Exception {
+        List<MatchResult> named = Pattern.compile("-(io/raftlite/[\\w/]+)\\.(\\w*)")
+                .matcher(InliningLimits.DIRECTIVE)
+                .results()
+                .toList();
+
+        assertThat(named).isNotEmpty();
+        for (MatchResult name : named) {
+            assertThat(Class.forName(name.group(1).replace('/', '.')).getDeclaredMethods())
+                    .as(name.group())
+                    .anyMatch(method -> method.getName().startsWith(name.group(2)));
+        }
     }
 }
