@@ -23,21 +23,18 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     /** A key with its value. */
     record Item<K, V>(K key, V value) {}
 
-    /** Marks the values that a map has set since it was last copied, and so may change in place. */
-    private static final class Owner {}
-
     /** Holds a key and its value. It stays the same object when the tree's nodes are replaced. */
     private static final class Cell<K, V> extends LookupCache.Entry<K> {
-        private final Owner owner;
+        private final int epoch;
         private V value;
         /** The cached size of the value, because reading the old value would be a cache miss for each command. */
         private int valueBytes;
 
-        Cell(K key, V value, int valueBytes, Owner owner) {
+        Cell(K key, V value, int valueBytes, int epoch) {
             super(key);
             this.value = value;
             this.valueBytes = valueBytes;
-            this.owner = owner;
+            this.epoch = epoch;
         }
     }
 
@@ -59,13 +56,18 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     private final ToLongFunction<V> valueBytes;
     private final LookupCache<K, Cell<K, V>> cache = new LookupCache<>();
 
-    /** How many maps may share values with this one, itself included. They all have this counter. */
-    private final AtomicInteger sharers;
+    /** The number of {@linkplain #view views} that are not released. */
+    private final AtomicInteger views = new AtomicInteger();
 
     private @Nullable Node<K, V> root;
     private long size;
     private long bytes;
-    private Owner owner = new Owner();
+
+    /** Rises with each copy and view, so that no other map has a cell of the current epoch. */
+    private int epoch = 1;
+
+    /** The last epoch whose cells a copy shares for good. */
+    private int copiedEpoch;
 
     /**
      * Creates an empty map.
@@ -74,32 +76,38 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
      * @param valueBytes estimates the memory of a value
      */
     CopyOnWriteTree(ToLongFunction<K> keyBytes, ToLongFunction<V> valueBytes) {
-        this(keyBytes, valueBytes, new AtomicInteger());
-    }
-
-    private CopyOnWriteTree(ToLongFunction<K> keyBytes, ToLongFunction<V> valueBytes, AtomicInteger sharers) {
-        this.sharers = sharers;
-        sharers.incrementAndGet();
         this.keyBytes = keyBytes;
         this.valueBytes = valueBytes;
     }
 
     /** Returns an independent map with the same keys and values. */
     CopyOnWriteTree<K, V> copy() {
-        CopyOnWriteTree<K, V> copy = new CopyOnWriteTree<>(keyBytes, valueBytes, sharers);
-        copy.root = root;
-        copy.size = size;
-        copy.bytes = bytes;
-        owner = new Owner();
-        return copy;
+        copiedEpoch = epoch;
+        return share();
     }
 
     /**
-     * Lets the last map that shares values with this copy change them in place again. Call it once at most, on any thread. From
-     * then on, this copy keeps its keys, but may show later values.
+     * A copy for a limited time.
+     *
+     * @param release lets the original change all values in place again, so that the view may show later ones. Call it once at
+     *     most, on any thread
      */
-    void release() {
-        sharers.decrementAndGet();
+    record View<K extends Comparable<K>, V>(CopyOnWriteTree<K, V> map, Runnable release) {}
+
+    /** Like {@link #copy}, but only the writes until its release copy their paths. */
+    View<K, V> view() {
+        views.incrementAndGet();
+        return new View<>(share(), views::decrementAndGet);
+    }
+
+    private CopyOnWriteTree<K, V> share() {
+        CopyOnWriteTree<K, V> copy = new CopyOnWriteTree<>(keyBytes, valueBytes);
+        copy.root = root;
+        copy.size = size;
+        copy.bytes = bytes;
+        copy.copiedEpoch = epoch;
+        copy.epoch = ++epoch;
+        return copy;
     }
 
     /** Provides the keys of a new map. */
@@ -141,7 +149,7 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
     }
 
     private Cell<K, V> cell(K key, V value) {
-        return new Cell<>(key, value, (int) valueBytes.applyAsLong(value), owner);
+        return new Cell<>(key, value, (int) valueBytes.applyAsLong(value), epoch);
     }
 
     /** Returns the number of keys. */
@@ -199,9 +207,13 @@ final class CopyOnWriteTree<K extends Comparable<K>, V> implements Iterable<Copy
         return best;
     }
 
+    private boolean isShared(Cell<K, V> cell) {
+        return cell.epoch != epoch && (cell.epoch <= copiedEpoch || views.get() > 0);
+    }
+
     void put(K key, V value) {
         Cell<K, V> known = find(key);
-        if (known != null && (known.owner == owner || sharers.get() == 1)) {
+        if (known != null && !isShared(known)) {
             int now = (int) valueBytes.applyAsLong(value);
             bytes += now - known.valueBytes;
             known.value = value;

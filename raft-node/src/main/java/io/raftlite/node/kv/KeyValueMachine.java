@@ -193,12 +193,10 @@ public final class KeyValueMachine implements StateMachine {
 
     /**
      * Captures the store in constant time, and returns a function that measures the keys with a prefix, in bytes of memory.
-     * It may run on any thread. A value that has changed since may count with its new size.
+     * It may run on any thread.
      */
     public ToLongFunction<String> sizes() {
-        Keyspace.Captured held = keys.capture();
-        held.values().release();
-        return held::sizeBytes;
+        return keys.sizes();
     }
 
     /** Returns the number of keys; only for the applier's thread, like the following methods. */

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a store with their values, and the leases to which some of them belong. Reports every change. */
@@ -238,14 +239,12 @@ final class Keyspace {
         }
     }
 
-    /** The keys and leases at one moment. */
-    record Captured(
-            CopyOnWriteTree<String, Value> values, long leasedKeys, CopyOnWriteTree<Long, Leases.Lease> leases) {
-
-        /** Returns the memory of all keys that begin with a prefix. */
-        long sizeBytes(String prefix) {
+    /** Returns a function that measures the keys with a prefix as they are now, in bytes of memory. */
+    ToLongFunction<String> sizes() {
+        CopyOnWriteTree<String, Value> copy = values.copy();
+        return prefix -> {
             long bytes = 0;
-            for (Iterator<Item<String, Value>> items = values.from(prefix); items.hasNext(); ) {
+            for (Iterator<Item<String, Value>> items = copy.from(prefix); items.hasNext(); ) {
                 Item<String, Value> item = items.next();
                 if (!item.key().startsWith(prefix)) {
                     break;
@@ -254,12 +253,20 @@ final class Keyspace {
                         + MemoryFootprint.of(item.value().text());
             }
             return bytes;
-        }
+        };
     }
+
+    /** The keys and leases at one moment, until {@link CopyOnWriteTree.View#release}. */
+    record Captured(
+            CopyOnWriteTree<String, Value> values,
+            long leasedKeys,
+            CopyOnWriteTree<Long, Leases.Lease> leases,
+            Runnable release) {}
 
     /** Captures the keys and leases in constant time, because all commands wait meanwhile. */
     Captured capture() {
-        return new Captured(values.copy(), leases.keys(), leases.capture());
+        CopyOnWriteTree.View<String, Value> view = values.view();
+        return new Captured(view.map(), leases.keys(), leases.capture(), view.release());
     }
 
     /** Reads the keys without a lease from a snapshot. */

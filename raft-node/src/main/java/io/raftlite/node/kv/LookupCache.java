@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Finds most entries of a {@link CopyOnWriteTree} by their hash. With a million keys, a search in the tree has dozens of cache misses.
  *
  * <p>A key has two slots, and may evict another. So keys with equal hashes cost no more than a search, and the table grows without
- * rehashing: it begins empty again. It takes 6 to 12 bytes for each key. Not thread-safe.
+ * rehashing: it begins empty again. It takes 6 to 12 bytes for each key, and up to twice that after deletes. Not thread-safe.
  */
 final class LookupCache<K, E extends LookupCache.Entry<K>> {
     /** What is cached. It has the hash, so that another key in the same slot is not read. */

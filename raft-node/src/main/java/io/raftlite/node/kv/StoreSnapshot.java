@@ -44,7 +44,7 @@ final class StoreSnapshot implements Snapshot {
     @Override
     public void release() {
         if (isReleased.compareAndSet(false, true)) {
-            keys.values().release();
+            keys.release().run();
         }
     }
 }

@@ -92,12 +92,6 @@ class CopyOnWriteTreeTest {
                         trees.add(trees.get(place).copy());
                         models.add(new TreeMap<>(models.get(place)));
                     }
-                    case 3, 4 -> {
-                        if (trees.size() > 1 && seed % 2 == 0) {
-                            trees.remove(place).release();
-                            models.remove(place);
-                        }
-                    }
                     case 1, 2 ->
                         assertThat(trees.get(place).remove(key))
                                 .isEqualTo(models.get(place).remove(key) != null);
@@ -118,20 +112,36 @@ class CopyOnWriteTreeTest {
     }
 
     @Test
-    void values_change_in_place_again_once_the_last_copy_is_released() {
+    void values_change_in_place_again_once_the_last_view_is_released() {
         CopyOnWriteTree<String, Value> tree = Value.tree();
         tree.put("a", new Value("old", 1));
         tree.put("b", new Value("old", 2));
-        CopyOnWriteTree<String, Value> first = tree.copy();
-        CopyOnWriteTree<String, Value> second = tree.copy();
+        CopyOnWriteTree.View<String, Value> first = tree.view();
+        CopyOnWriteTree.View<String, Value> second = tree.view();
 
-        first.release();
+        first.release().run();
         tree.put("a", new Value("new", 3));
-        second.release();
+        second.release().run();
         tree.put("b", new Value("new", 4));
 
-        assertThat(second.get("a")).isEqualTo(new Value("old", 1));
-        assertThat(second.get("b")).isEqualTo(new Value("new", 4));
+        assertThat(second.map().get("a")).isEqualTo(new Value("old", 1));
+        assertThat(second.map().get("b")).isEqualTo(new Value("new", 4));
+    }
+
+    @Test
+    void a_copy_keeps_its_values_and_does_not_keep_later_ones_from_changing_in_place() {
+        CopyOnWriteTree<String, Value> tree = Value.tree();
+        tree.put("a", new Value("copied", 1));
+        CopyOnWriteTree<String, Value> copy = tree.copy();
+        tree.view().release().run();
+        tree.put("a", new Value("viewed", 2));
+        CopyOnWriteTree.View<String, Value> view = tree.view();
+
+        view.release().run();
+        tree.put("a", new Value("new", 3));
+
+        assertThat(copy.get("a")).isEqualTo(new Value("copied", 1));
+        assertThat(view.map().get("a")).isEqualTo(new Value("new", 3));
     }
 
     @Test
