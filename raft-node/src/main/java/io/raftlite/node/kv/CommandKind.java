@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import java.nio.ByteBuffer;
+import java.util.stream.Stream;
 
 /**
  * The kinds of binary commands, except the original four of {@link Load}. They begin with the same four bytes, then one
@@ -22,7 +23,12 @@ public enum CommandKind {
     REPLACEMENT(21, 3);
 
     /** The level of this release: a node supports all kinds up to it. */
-    public static final int LATEST_LEVEL = REPLACEMENT.level;
+    public static final int LATEST_LEVEL =
+            Stream.of(values()).mapToInt(CommandKind::level).max().orElseThrow();
+
+    /** The highest level that this release writes into a snapshot, and reads from one. */
+    static final int LATEST_STATE_LEVEL =
+            Stream.of(values()).mapToInt(CommandKind::stateLevel).max().orElseThrow();
 
     static final int HEADER_BYTES = Load.HEADER_BYTES;
     private static final int FIRST = 16;
@@ -39,6 +45,11 @@ public enum CommandKind {
     /** Returns the command version that every member must support before a leader accepts this kind. */
     public int level() {
         return level;
+    }
+
+    /** Returns the level that a reader of the state needs afterwards. A replacement leaves nothing that an older release lacks. */
+    int stateLevel() {
+        return this == REPLACEMENT ? 0 : level;
     }
 
     byte code() {

@@ -88,8 +88,7 @@ public final class KeyValueMachine implements StateMachine {
             return load(index, command).encode();
         }
         CommandKind kind = CommandKind.of(command);
-        // A replacement leaves nothing in the state that an older release would not understand.
-        level = kind == CommandKind.REPLACEMENT ? level : Math.max(level, kind.level());
+        level = Math.max(level, kind.stateLevel());
         return switch (kind) {
             case TRANSACTION ->
                 TransactionExecutor.execute(StoreTransaction.decode(command), keys, index, timeMillis)
@@ -403,7 +402,7 @@ public final class KeyValueMachine implements StateMachine {
         keys.readStore(in);
         load = new Load.State(in.readLong(), StoreFormat.read(in));
         int next = in.read();
-        if (next > CommandKind.END_LOAD.level()) {
+        if (next > CommandKind.LATEST_STATE_LEVEL) {
             throw new IOException("the store was written by a newer version");
         }
         if (next > 0) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyValueMachineTest {
@@ -91,6 +92,31 @@ class KeyValueMachineTest {
         ByteArrayOutputStream again = new ByteArrayOutputStream();
         machine.snapshot().writeTo(again);
         assertThat(again.toByteArray()).isEqualTo(bytes.toByteArray());
+    }
+
+    /** A new kind does not compile without a sample here. */
+    @ParameterizedTest
+    @EnumSource(CommandKind.class)
+    void the_snapshot_after_each_kind_of_command_can_be_read(CommandKind kind) throws IOException {
+        ByteBuffer command =
+                switch (kind) {
+                    case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
+                    case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
+                    case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
+                    case END_LEASE -> LeaseCommand.end(7);
+                    case END_LOAD -> Load.endBesideLeases(7, 0);
+                    case REPLACEMENT -> StoreReplacement.announcement();
+                };
+        assertThat(CommandKind.of(command)).isEqualTo(kind);
+        machine.apply(1, command);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        machine.snapshot().writeTo(bytes);
+        KeyValueMachine restored = new KeyValueMachine();
+
+        restored.restore(new ByteArrayInputStream(bytes.toByteArray()));
+
+        assertThat(restored.level()).isEqualTo(machine.level());
+        assertThat(kind.level()).isLessThanOrEqualTo(CommandKind.LATEST_LEVEL);
     }
 
     @Test
