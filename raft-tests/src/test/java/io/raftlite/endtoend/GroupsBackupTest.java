@@ -59,7 +59,7 @@ class GroupsBackupTest {
             await().atMost(RunningProcess.LIMIT)
                     .until(() -> fresh.client("groups", "-o", "json").text().contains("\"members\":[\"A\"]"));
 
-            assertThat(done(fresh, "restore", saved)).contains("orders: created on A", "accounts: 1 keys restored");
+            assertThat(done(fresh, "restore", saved)).contains("orders: created on A", "accounts: 1 key restored");
             assertThat(done(fresh, "restore", scheduled.toString())).contains("orders: has the keys of this backup");
 
             done(fresh, "--group", "accounts", "set", "ann", "80");

@@ -218,7 +218,9 @@ final class RestoreCommand extends Subcommand {
             json.addProperty("file", item.file().toString());
             json.addProperty("time", item.time().toString());
         });
-        String what = restored.keys().isPresent() ? restored.keys().getAsLong() + " keys restored" : "restored";
+        String what = restored.keys().isPresent()
+                ? DisplayText.count(restored.keys().getAsLong(), "key") + " restored"
+                : "restored";
         String from =
                 chosen.map(item -> ", from " + item.describe(Instant.now())).orElse("");
         context.print(json, what + ", index " + restored.index() + from);
