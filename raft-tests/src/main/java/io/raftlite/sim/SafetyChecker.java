@@ -3,7 +3,6 @@ package io.raftlite.sim;
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
-import io.raftlite.HardState;
 import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -47,6 +46,7 @@ final class SafetyChecker implements Observer {
     private final Map<NodeId, Long> lastWriteNanos = new HashMap<>();
     private final List<Long> queryTimes = new ArrayList<>();
     private final PromiseLedger promises;
+    private final DiskChecker disks = new DiskChecker();
     private boolean isRetired;
 
     SafetyChecker(
@@ -125,22 +125,8 @@ final class SafetyChecker implements Observer {
             return;
         }
         promises.sent(from.id(), message);
-        HardState durable = from.storage().durableState();
-        require(message.term() <= durable.term(), () -> "a term was spoken of before it was durable: " + message);
-        if (message instanceof Message.VoteRequest) {
-            require(
-                    durable.term() > message.term() || durable.votedFor().equals(from.id()),
-                    () -> "a candidate asked for votes before its own was durable: " + message);
-        } else if (message instanceof Message.VoteResponse vote && vote.granted()) {
-            NodeId candidate = vote.envelope().to();
-            require(
-                    durable.term() > message.term() || durable.votedFor().equals(candidate),
-                    () -> "a vote was given before it was durable: " + message);
-        } else if (message instanceof Message.AppendResponse response && response.success()) {
-            requireDurable(from, response.matchIndex(), message);
-        } else if (message instanceof Message.InstallSnapshotResponse response) {
-            requireDurable(from, response.matchIndex(), message);
-        } else if (message instanceof Message.AppendRequest
+        disks.sent(from, message);
+        if (message instanceof Message.AppendRequest
                 || message instanceof Message.Heartbeat
                 || message instanceof Message.InstallSnapshot
                 || message instanceof Message.TimeoutNow) {
@@ -149,12 +135,6 @@ final class SafetyChecker implements Observer {
                     known == null || known.equals(from.id()),
                     () -> "election safety: " + known + " and " + from.id() + " both lead term " + message.term());
         }
-    }
-
-    private static void requireDurable(CheckedServer from, long matchIndex, Message message) {
-        require(
-                matchIndex <= from.storage().durableLog().lastIndex(),
-                () -> "entries were acknowledged before they were durable: " + message);
     }
 
     @Override
@@ -184,6 +164,7 @@ final class SafetyChecker implements Observer {
         // A halt drops the writes of its iteration. The server sends nothing more, and restarts from its disk.
         if (!server.isHalted()) {
             configured(server, now);
+            disks.stepped(server, now);
         }
         if (now.isLeader() && now.configurationIndex() != before.configurationIndex()) {
             requireWorkingVoters(now.configuration());
@@ -240,6 +221,9 @@ final class SafetyChecker implements Observer {
                         && (cut.index() == 0
                                 || committedLog.entry(cut.index()).id().equals(cut)),
                 () -> server.id() + " holds a snapshot up to " + cut + ", which is not committed");
+        if (now.commitIndex() > committedLog.lastIndex()) {
+            requireOwnTerm(server, before, now);
+        }
         for (long index = Math.max(before.commitIndex(), cut.index()) + 1; index <= now.commitIndex(); index++) {
             Entry entry = server.storage().log().entry(index);
             if (index <= committedLog.lastIndex()) {
@@ -254,6 +238,19 @@ final class SafetyChecker implements Observer {
                 committedLog.add(entry, now.term());
             }
         }
+    }
+
+    /**
+     * Checks that copies are counted only for an entry of the leader's own term; paper Figure 8. The announcement of a jump is committed
+     * by counting its repetition in that term, which is never committed itself.
+     */
+    private static void requireOwnTerm(CheckedServer leader, Status before, Status now) {
+        Entry last = leader.storage().log().entry(now.commitIndex());
+        long term = last.term();
+        require(
+                term >= before.term() || CommittedLog.announcesJump(last),
+                () -> "only an entry of the own term is committed by counting: " + leader.id()
+                        + " has committed one of term " + term + " in term " + before.term());
     }
 
     /**

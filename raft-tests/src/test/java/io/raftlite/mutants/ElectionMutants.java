@@ -47,6 +47,12 @@ final class ElectionMutants {
                         "Follower follower = new Follower(this, leader);",
                         "votedFor = NodeId.NONE;\n        Follower follower = new Follower(this, leader);",
                         "one vote a term"),
+                simulated(
+                        "a restart forgets the vote",
+                        "Server.java",
+                        "this.votedFor = recovered.hardState().votedFor();",
+                        "this.votedFor = NodeId.NONE;",
+                        "one vote a term"),
                 explored(
                         "a refused vote counts",
                         "Candidate.java",
