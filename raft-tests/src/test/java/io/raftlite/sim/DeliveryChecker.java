@@ -1,7 +1,9 @@
 package io.raftlite.sim;
 
+import io.raftlite.Envelope;
 import io.raftlite.Member;
 import io.raftlite.Message;
+import io.raftlite.NodeId;
 import io.raftlite.Status;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +16,20 @@ import java.util.Set;
  * many bugs of the links.
  */
 final class DeliveryChecker implements Observer {
+    /** The last index of an append between two members. */
+    private record End(NodeId from, NodeId to, long index) {
+        End(Envelope envelope, long index) {
+            this(envelope.from(), envelope.to(), index);
+        }
+    }
+
     private final Set<Message> sent = new HashSet<>();
+
+    /** Each append that was sent, without its entries. */
+    private final Set<Message> trimmed = new HashSet<>();
+
+    /** How many appends with this end were sent, and have not arrived with their entries. */
+    private final Map<End, Integer> missing = new HashMap<>();
 
     /** The index of the newest configuration that each disk has ever had, by incarnation. */
     private final Map<Long, Long> newest = new HashMap<>();
@@ -22,9 +37,9 @@ final class DeliveryChecker implements Observer {
     @Override
     public void onSend(SimServer server, Message message) {
         sent.add(message);
-        // A link sends an append without its entries if it has dropped the one before; see SendQueue.trimAfterGap.
-        if (message instanceof Message.AppendRequest append) {
-            sent.add(new Message.AppendRequest(
+        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
+            missing.merge(new End(append.envelope(), append.lastIndex()), 1, Integer::sum);
+            trimmed.add(new Message.AppendRequest(
                     append.envelope(),
                     append.term(),
                     append.previous(),
@@ -32,6 +47,14 @@ final class DeliveryChecker implements Observer {
                     append.leaderCommit(),
                     append.readSequence()));
         }
+    }
+
+    /** A link sends an append without its entries only if it has dropped the one before; see {@code SendQueue.trimAfterGap}. */
+    private boolean isTrimmedAfterGap(Message message) {
+        return message instanceof Message.AppendRequest append
+                && trimmed.contains(append)
+                && missing.containsKey(
+                        new End(append.envelope(), append.previous().index()));
     }
 
     @Override
@@ -44,8 +67,12 @@ final class DeliveryChecker implements Observer {
     @Override
     public void onReceive(SimServer server, Message message) {
         SafetyChecker.require(
-                message.envelope().to().equals(server.id()) && sent.contains(message),
+                message.envelope().to().equals(server.id()) && (sent.contains(message) || isTrimmedAfterGap(message)),
                 () -> "a link delivers what nobody has sent to this member of this group: " + message);
+        if (message instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
+            missing.computeIfPresent(
+                    new End(append.envelope(), append.lastIndex()), (end, count) -> count == 1 ? null : count - 1);
+        }
         long incarnation = message.envelope().incarnation();
         Status status = server.status();
         long bound = status.configuration()
