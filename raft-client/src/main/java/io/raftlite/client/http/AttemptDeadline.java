@@ -52,12 +52,15 @@ public final class AttemptDeadline {
         if (mayAsk() && now - nextNanos() >= 0) {
             hasAsked = true;
             Deadline deadline = Deadline.in(Duration.ofNanos(dueNanos - now), now);
-            var unused = ask(node, deadline)
-                    .thenAccept(response -> others(response).forEach(other -> {
-                        var alsoUnused = ask(other, deadline);
-                    }));
+            var unused = ask(node, deadline).thenAccept(response -> askAll(others(response), deadline));
         }
         return false;
+    }
+
+    private void askAll(List<URI> addresses, Deadline deadline) {
+        for (URI address : addresses) {
+            var unused = ask(address, deadline);
+        }
     }
 
     private CompletableFuture<NodeResponse> ask(URI address, Deadline deadline) {
