@@ -74,6 +74,6 @@ public final class SimWiring {
         return "";
     }
 
-    /** Replaces {@code InliningLimits.addOnce}, which changes the compiler of the whole test. */
-    public static void addOnce(Executor background) {}
+    /** Replaces {@code InliningLimits.count}, which changes the compiler of the whole test. */
+    public static void count(Executor background) {}
 }

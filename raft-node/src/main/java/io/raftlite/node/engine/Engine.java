@@ -214,7 +214,7 @@ public final class Engine implements ReplicaInternals {
         if (isOnlyFounder) {
             replica.markOnlyFounder();
         }
-        InliningLimits.addOnce(background);
+        InliningLimits.count(background);
         this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), background());
         first[0] = monitor;

@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -27,7 +27,8 @@ public final class InliningLimits {
     private static final Logger logger = LoggerFactory.getLogger(InliningLimits.class);
 
     private static final String PROPERTY = "raftlite.compilerDirective";
-    private static final AtomicBoolean IS_ADDED = new AtomicBoolean();
+    private static final int MANY_GROUPS = 16;
+    private static final AtomicInteger GROUPS = new AtomicInteger();
 
     static final String DIRECTIVE = """
         [{match: "io/raftlite/*.*", c2: {inline: [
@@ -44,6 +45,17 @@ public final class InliningLimits {
          {match: ["jdk/internal/org/*.*", "java/lang/invoke/MethodType.*", "java/lang/invoke/MemberName.*"], c2: {inline: "-*.*"}}]
         """;
 
+    /** With many groups, batches are small, and code that runs once for each is hot too. The JVM prefers the later directive. */
+    static final String FOR_MANY_GROUPS = """
+        [{match: "io/raftlite/*.*", c2: {inline: [
+          "-*$$Lambda*.*", "-io/raftlite/node/*.*", "-io/raftlite/http/*.*", "-io/raftlite/replica/*.*",
+          "-io/raftlite/common/*.*", "-io/raftlite/protocol/*.*", "-io/raftlite/Founding.*", "-io/raftlite/LogClock.*",
+          "-io/raftlite/Leader.*", "-io/raftlite/Replication.*", "-io/raftlite/Outbox.*", "-io/raftlite/ServerLogger.*",
+          "-org/*.*", "-io/undertow/*.*", "-sun/*.*", "-java/net/*.*", "-java/util/stream/*.*", "-java/util/Tree*.*",
+          "-java/util/concurrent/Thread*.*", "-java/util/concurrent/Sched*.*", "-java/util/concurrent/Exec*.*",
+          "-java/nio/*.put", "-java/nio/*.slice", "-java/nio/*.duplicate"]}}]
+        """;
+
     private InliningLimits() {}
 
     /** Asks for the directive, unless the user has decided. Only for a program that has its JVM to itself. */
@@ -51,12 +63,15 @@ public final class InliningLimits {
         System.getProperties().putIfAbsent(PROPERTY, "true");
     }
 
-    /** Adds the directive when the first group of this process starts, if it was asked for. */
-    public static void addOnce(Executor background) {
-        if (Runtime.version().feature() == 17 && Boolean.getBoolean(PROPERTY) && IS_ADDED.compareAndSet(false, true)) {
+    /** Counts a group that starts in this process. The first one adds a directive, and a stricter one follows once there are many. */
+    public static void count(Executor background) {
+        int groups = GROUPS.incrementAndGet();
+        if ((groups == 1 || groups == MANY_GROUPS)
+                && Runtime.version().feature() == 17
+                && Boolean.getBoolean(PROPERTY)) {
             background.execute(() -> {
                 try {
-                    logger.debug("adds a compiler directive: {}", add());
+                    logger.debug("adds a compiler directive: {}", add(groups == 1 ? DIRECTIVE : FOR_MANY_GROUPS));
                 } catch (IOException | JMException | RuntimeException | LinkageError unsupported) {
                     // Another kind of JVM, or no temporary directory: the warm-up only takes longer.
                     logger.debug("adds no compiler directive", unsupported);
@@ -66,10 +81,10 @@ public final class InliningLimits {
     }
 
     /** Does what {@code jcmd Compiler.directives_add} does, and returns the JVM's output. */
-    static String add() throws IOException, JMException {
+    static String add(String directive) throws IOException, JMException {
         Path file = Files.createTempFile("raft-lite-", ".json");
         try {
-            Files.writeString(file, DIRECTIVE);
+            Files.writeString(file, directive);
             return String.valueOf(ManagementFactory.getPlatformMBeanServer()
                     .invoke(
                             new ObjectName("com.sun.management:type=DiagnosticCommand"),

@@ -11,14 +11,15 @@ class InliningLimitsTest {
     /** The JVM reports a directive that it cannot parse in its output only. */
     @Test
     void the_jvm_accepts_the_directive() throws Exception {
-        assertThat(InliningLimits.add()).contains("2 compiler directives added");
+        assertThat(InliningLimits.add(InliningLimits.DIRECTIVE)).contains("2 compiler directives added");
+        assertThat(InliningLimits.add(InliningLimits.FOR_MANY_GROUPS)).contains("1 compiler directives added");
     }
 
     /** The JVM ignores a pattern that matches nothing, as after a rename. */
     @Test
     void each_class_and_method_that_the_directive_names_exists() throws Exception {
         List<MatchResult> named = Pattern.compile("-(io/raftlite/[\\w/]+)\\.(\\w*)")
-                .matcher(InliningLimits.DIRECTIVE)
+                .matcher(InliningLimits.DIRECTIVE + InliningLimits.FOR_MANY_GROUPS)
                 .results()
                 .toList();
 
