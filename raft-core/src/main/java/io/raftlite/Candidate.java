@@ -4,6 +4,7 @@ import io.raftlite.Message.VoteRequest;
 import io.raftlite.Message.VoteResponse;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The candidate role: asks for votes to become the leader of its term. Raft paper §5.2.
@@ -14,15 +15,23 @@ import java.util.TreeMap;
  * <p>On slow disks an election may take longer than the election timeout. So the timeout grows by the time that the
  * candidate needed to write its own vote, and a candidate that asks for pre-votes again keeps its votes until it starts
  * a new candidacy.
+ *
+ * <p>That wait may be many seconds long, and only slow voters justify it. So after each election timeout of it, the candidate
+ * repeats the requests that have no response, or gives up if too many have refused. A voter takes a repetition as a duplicate.
  */
 final class Candidate extends Role {
     /** The incarnation of each server that has granted its vote. */
     private final TreeMap<NodeId, Long> granted = new TreeMap<>();
 
+    private final TreeSet<NodeId> refused = new TreeSet<>();
+
     private final long firstNonce;
     private final boolean transfer;
     private boolean isVoteDurable;
     private long deadlineNanos = Long.MAX_VALUE;
+
+    /** When the requests are repeated; the deadline if that comes first. */
+    private long repeatNanos = Long.MAX_VALUE;
 
     /** @param transfer whether the leader requested this election with {@code TimeoutNow} */
     Candidate(Server server, boolean transfer) {
@@ -34,10 +43,12 @@ final class Candidate extends Role {
     Candidate(Server server, Candidate other) {
         super(server);
         this.granted.putAll(other.granted);
+        this.refused.addAll(other.refused);
         this.firstNonce = other.firstNonce;
         this.transfer = other.transfer;
         this.isVoteDurable = other.isVoteDurable;
         this.deadlineNanos = other.deadlineNanos;
+        this.repeatNanos = other.repeatNanos;
     }
 
     @Override
@@ -49,6 +60,11 @@ final class Candidate extends Role {
     void hash(StateHash hash, long now) {
         hash.add(3).add(firstNonce).add(transfer).add(isVoteDurable).add(isVoteDurable ? deadlineNanos - now : 0);
         granted.forEach((voter, incarnation) -> hash.add(voter).add(incarnation));
+        // Refusals matter only for a repetition.
+        if (repeatNanos < deadlineNanos) {
+            hash.add(repeatNanos - now);
+            refused.forEach(hash::add);
+        }
     }
 
     @Override
@@ -58,18 +74,22 @@ final class Candidate extends Role {
 
     @Override
     long deadlineNanos() {
-        return deadlineNanos;
+        return repeatNanos;
     }
 
     /** Sends a vote request to every other voter. The outbox holds the requests until our own vote is durable. */
     void begin() {
+        requestVotes();
+    }
+
+    private void requestVotes() {
         for (NodeId peer : server.otherVoters()) {
-            server.outbox()
-                    .sendAfterTerm(new VoteRequest(
-                            server.envelopes().request(peer),
-                            server.term(),
-                            server.log().lastId(),
-                            transfer));
+            if (!granted.containsKey(peer) && !refused.contains(peer)) {
+                Envelope envelope = server.envelopes().request(peer);
+                server.outbox()
+                        .sendAfterTerm(new VoteRequest(
+                                envelope, server.term(), server.log().lastId(), transfer));
+            }
         }
     }
 
@@ -86,7 +106,9 @@ final class Candidate extends Role {
     void persisted() {
         if (!isVoteDurable && server.outbox().isTermDurable()) {
             isVoteDurable = true;
-            deadlineNanos = server.now() + server.drawElectionTimeout() + server.slowWriteNanos();
+            long timeoutNanos = server.now() + server.drawElectionTimeout();
+            deadlineNanos = timeoutNanos + server.slowWriteNanos();
+            repeatAt(timeoutNanos);
             grantedBy(server.self(), server.config().incarnation());
         }
     }
@@ -102,6 +124,8 @@ final class Candidate extends Role {
         server.logger().info(ServerLogger.Tag.VOTE, "{} {} its vote", from, response.granted() ? "gives" : "refuses");
         if (response.granted()) {
             grantedBy(from, envelope.incarnation());
+        } else {
+            refused.add(from);
         }
     }
 
@@ -118,15 +142,27 @@ final class Candidate extends Role {
 
     @Override
     void tick(long now) {
-        if (now < deadlineNanos) {
+        if (now < repeatNanos) {
             return;
         }
-        if (server.eligibility().mayCampaign(now)) {
+        if (now < deadlineNanos && server.recovery().isElectedBy(this::mayGrant)) {
+            requestVotes();
+            repeatAt(now + server.electionTimeoutNanos());
+        } else if (server.eligibility().mayCampaign(now)) {
             server.becomePreCandidate(
                     "no majority of votes in term " + server.term() + ", only from " + granted.keySet());
         } else {
             server.becomeFollower(server.term(), NodeId.NONE, "may not stand at present");
         }
+    }
+
+    private boolean mayGrant(NodeId voter) {
+        return granted.containsKey(voter) || !refused.contains(voter);
+    }
+
+    /** Schedules a repetition, if its responses would have an election timeout to arrive. */
+    private void repeatAt(long nanos) {
+        repeatNanos = deadlineNanos - nanos >= server.electionTimeoutNanos() ? nanos : deadlineNanos;
     }
 
     @Override

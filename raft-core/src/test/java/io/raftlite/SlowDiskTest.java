@@ -67,6 +67,36 @@ class SlowDiskTest {
     }
 
     @Test
+    void a_candidate_that_waits_for_slow_disks_repeats_the_requests_without_a_response() {
+        TestServer candidate = standing(Duration.ofSeconds(3));
+        VoteRequest toB = candidate.sent(VoteRequest.class).get(0);
+        candidate.receive(new VoteResponse(candidate.replyTo(toB), toB.term(), false));
+
+        candidate.advance(Duration.ofSeconds(1));
+        assertThat(candidate.sent(VoteRequest.class))
+                .extracting(request -> request.envelope().to())
+                .containsExactly(C);
+        candidate.advance(Duration.ofMillis(500));
+        VoteRequest repeated = candidate.sent(VoteRequest.class).get(0);
+        candidate.receive(new VoteResponse(candidate.replyTo(repeated), repeated.term(), true));
+
+        assertThat(candidate.status().role()).isEqualTo(RoleName.LEADER);
+        assertThat(candidate.status().term()).isEqualTo(toB.term());
+    }
+
+    @Test
+    void a_candidate_that_a_majority_has_refused_does_not_wait_for_slow_disks() {
+        TestServer candidate = standing(Duration.ofSeconds(3));
+        for (VoteRequest request : candidate.sent(VoteRequest.class)) {
+            candidate.receive(new VoteResponse(candidate.replyTo(request), request.term(), false));
+        }
+
+        candidate.advance(Duration.ofSeconds(1));
+
+        assertThat(candidate.status().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+    }
+
+    @Test
     void a_candidate_that_slept_while_its_vote_was_written_does_not_wait_for_as_long_again() {
         TestServer candidate = standing(Duration.ofHours(1));
 

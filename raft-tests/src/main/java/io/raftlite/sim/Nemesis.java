@@ -1,7 +1,6 @@
 package io.raftlite.sim;
 
 import io.raftlite.RaftConfig;
-import io.raftlite.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -9,17 +8,10 @@ import java.util.function.Function;
 /** Injects the faults of a {@link RunPlan} at their times, and ends them all when the fault phase is over. */
 final class Nemesis {
     /**
-     * The time within which a cluster must recover after the faults. A candidate waits for votes as long as the write
-     * of its own vote took: up to 3 s on a stalled disk, and 2 s in a paused process. Then it needs an election, and
-     * all followers must catch up.
+     * The time within which a cluster must recover after the faults. A stalled disk needs up to 3 s more, and a
+     * paused process 2 s. Then the cluster needs an election, and all followers must catch up.
      */
     private static final Duration RECOVERY = Duration.ofSeconds(8);
-
-    /**
-     * A candidate whose requests were lost waits three times as long as its write took, because the disks of its voters may be as
-     * slow. {@link #RECOVERY} has that time once. The rest counts only if the faults end during a candidacy.
-     */
-    private static final Duration REST_OF_CANDIDACY = Duration.ofSeconds(10);
 
     private final Simulation world;
     private boolean over;
@@ -59,13 +51,11 @@ final class Nemesis {
                 ProcessFaults.setPriority(server, RaftConfig.MAX_PRIORITY);
             }
         }
-        boolean hasCandidate = world.servers().stream()
-                .anyMatch(server -> server.isRunning() && server.status().role() == Status.RoleName.CANDIDATE);
-        Duration limit = hasCandidate ? RECOVERY.plus(REST_OF_CANDIDACY) : RECOVERY;
         long since = world.now();
         world.awaitCalm();
         long millis = (world.now() - since) / FaultContext.MILLI;
         SafetyChecker.require(
-                millis <= limit.toMillis(), "the cluster recovered only " + millis + " ms after the faults had ended");
+                millis <= RECOVERY.toMillis(),
+                "the cluster recovered only " + millis + " ms after the faults had ended");
     }
 }

@@ -79,7 +79,7 @@ class RandomFaultsTest {
     }
 
     @Test
-    void a_candidate_may_wait_three_times_as_long_as_its_stalled_write() {
+    void a_candidate_with_a_stalled_write_and_lost_requests_is_elected_in_time() {
         assertThat(RandomRun.of(RunPlan.of(17_985_735_362_741L)).acknowledged()).isPositive();
     }
 
