@@ -1,7 +1,6 @@
 package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
-import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -13,7 +12,8 @@ import java.util.stream.Stream;
  * When a request at one node times out. That of a query moves on while the node works on it: another node would take as long, and its
  * state machine would be blocked too. Thread-safe.
  *
- * <p>In the last third of each period, the node is asked for its status. A node that is silent, stalled, or of a release before 1.5 reports none, and is left at the usual time.
+ * <p>In the last third of each period, the node is asked for its status. A node that is silent, stalled,
+ * or of a release before 1.5 reports no query, and is left at the usual time.
  */
 public final class AttemptDeadline {
     private final HttpCaller caller;
@@ -52,31 +52,27 @@ public final class AttemptDeadline {
         if (mayAsk() && now - nextNanos() >= 0) {
             hasAsked = true;
             Deadline deadline = Deadline.in(Duration.ofNanos(dueNanos - now), now);
-            var unused = ask(node, deadline).thenAccept(response -> askAll(others(response), deadline));
+            var unused = ask(node, deadline).thenAccept(response -> {
+                StatusResponse status = response.nodeStatus();
+                take(status);
+                askAll(others(response, status), deadline);
+            });
         }
         return false;
     }
 
     private void askAll(List<URI> addresses, Deadline deadline) {
         for (URI address : addresses) {
-            var unused = ask(address, deadline);
+            var unused = ask(address, deadline).thenAccept(response -> take(response.nodeStatus()));
         }
     }
 
     private CompletableFuture<NodeResponse> ask(URI address, Deadline deadline) {
-        return caller.get(address, StatusResponse.PATH, deadline.left()).thenApply(response -> {
-            take(status(response));
-            return response;
-        });
-    }
-
-    private static StatusResponse status(NodeResponse response) {
-        return response.isSuccess() ? RecordJson.read(StatusResponse.class, response.json()) : StatusResponse.NONE;
+        return caller.get(address, StatusResponse.PATH, deadline.left());
     }
 
     /** Returns who else may have the query: a node without the group forwards it, and a load balancer picks any node. */
-    private List<URI> others(NodeResponse response) {
-        StatusResponse status = status(response);
+    private List<URI> others(NodeResponse response, StatusResponse status) {
         if (status.url().equals(node.toString())) {
             return List.of();
         }

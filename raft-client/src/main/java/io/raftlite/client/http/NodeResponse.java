@@ -6,6 +6,8 @@ import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.CommandFrames.Done;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.net.URI;
@@ -149,6 +151,11 @@ public record NodeResponse(
         return isSuccess()
                 ? done.isPresent() || !Collections.disjoint(NODE_FIELDS, json.keySet())
                 : status == HttpURLConnection.HTTP_PRECON_FAILED && json.has(FAILED);
+    }
+
+    /** Reads this as the response to a request for the node's status. */
+    StatusResponse nodeStatus() {
+        return isSuccess() ? RecordJson.read(StatusResponse.class, json) : StatusResponse.NONE;
     }
 
     public boolean isSuccess() {

@@ -3,7 +3,6 @@ package io.raftlite.client.http;
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.common.Durations;
-import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -217,9 +216,7 @@ public final class StreamingCall {
 
     /** Asks one node for its status; the result is {@link StatusResponse#NONE} if it sends none. */
     public static CompletableFuture<StatusResponse> status(CompletableFuture<NodeResponse> attempt) {
-        return attempt.handle((response, failure) -> failure == null && response.isSuccess()
-                ? RecordJson.read(StatusResponse.class, response.json())
-                : StatusResponse.NONE);
+        return attempt.handle((response, failure) -> failure == null ? response.nodeStatus() : StatusResponse.NONE);
     }
 
     private boolean isWorking(StatusResponse status, Deadline oldDeadline) {
