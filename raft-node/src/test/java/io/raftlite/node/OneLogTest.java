@@ -137,10 +137,11 @@ class OneLogTest {
         startPlain("B", joining("B"));
 
         assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES))
-                .hasMessageContainingAll("founded a second cluster", "members repair A", "--join " + urls.get("B"));
+                .hasMessageContainingAll(
+                        "bootstrapped a second cluster", "members repair A", "--join " + urls.get("B"));
         wiped.close();
         assertThatThrownBy(() -> startPlain("A", alone("second disk", DEFAULT_TIMEOUT)))
-                .hasMessageContaining("founded a second cluster");
+                .hasMessageContaining("bootstrapped a second cluster");
     }
 
     @Test
@@ -172,7 +173,7 @@ class OneLogTest {
 
         startGroups("B", joining("B"));
 
-        assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES)).hasMessageContaining("founded a second cluster");
+        assertThatThrownBy(() -> wiped.stopped().get(1, MINUTES)).hasMessageContaining("bootstrapped a second cluster");
         assertThat(wiped.find("orders").orElseThrow().isStopping()).isTrue();
     }
 

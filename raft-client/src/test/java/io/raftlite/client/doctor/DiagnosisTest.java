@@ -80,7 +80,7 @@ class DiagnosisTest {
                         node("A", "leader", ABC, alone),
                         node("B", "follower", ABC, ""),
                         node("C", "follower", ABC, "")))
-                .startsWith("remark: A would found a second cluster if it lost its data")
+                .startsWith("remark: A would bootstrap a second cluster if it lost its data")
                 .contains("--join http://B:1")
                 .hasLineCount(1);
     }
@@ -96,7 +96,7 @@ class DiagnosisTest {
                 .toList();
 
         assertThat(NodeFindings.ofFounders(reports)).singleElement().satisfies(finding -> {
-            assertThat(finding.what()).startsWith("A would found");
+            assertThat(finding.what()).startsWith("A would bootstrap");
             assertThat(finding.adviceForShell()).contains("--join http://B:1 ");
         });
     }
@@ -127,7 +127,7 @@ class DiagnosisTest {
                 List.of(inGroup("A", "orders", MAJORITY + ",\"foundsAlone\":true"), inGroup("A", "carts", MAJORITY));
 
         assertThat(NodeFindings.ofFounders(reports)).singleElement().satisfies(finding -> assertThat(finding.what())
-                .startsWith("A would found"));
+                .startsWith("A would bootstrap"));
     }
 
     @Test

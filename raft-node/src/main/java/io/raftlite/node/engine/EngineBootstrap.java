@@ -232,7 +232,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         boolean isWholeNode = group.isEmpty() || group.equals(Catalog.NAME);
         String kept = !hasDirectory ? "" : ", and keeps what it has taken in " + config.data();
         String emptyData = !hasDirectory ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
-        return "this node has founded a second " + (isWholeNode ? "cluster" : "group " + group)
+        return "this node has bootstrapped a second " + (isWholeNode ? "cluster" : "group " + group)
                 + " beside the real one. It serves nothing more" + kept
                 + ". To make it a member again, start it with --join " + port + emptyData + ", and run: "
                 + repairAt(port);

@@ -164,8 +164,8 @@ public record Refusal(int status, String code, String title, String detail, Stri
                 OTHER_LOG,
                 "Member has another log",
                 Quote.of(sender.value()) + " and " + Quote.of(self.value())
-                        + " have different logs: a majority lost or deleted its data, and founded the cluster again; the"
-                        + " old data is untouched",
+                        + " have different logs: a majority lost or deleted its data, and bootstrapped the cluster again;"
+                        + " the old data is untouched",
                 "to go back to it, stop the nodes of the new log, run 'raft-client recover --lost ID,…' with their"
                         + " ids, and start them with an empty --data; to give it up, stop the nodes that have it,"
                         + " move their data away, and start them again");
