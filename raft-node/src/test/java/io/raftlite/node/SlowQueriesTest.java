@@ -94,6 +94,7 @@ class SlowQueriesTest {
                                 .orElseThrow()
                                 .group()
                                 .engine()
+                                .runner()
                                 .slowQueryMillis())
                         .allMatch(millis -> millis.orElse(0) > ATTEMPT.toMillis()));
                 mayEnd.complete(true);

@@ -169,7 +169,8 @@ public final class HostedGroups {
     /** Drops a group that has stopped, so that its routes respond as if it had never started. */
     void forget(String name) {
         find(name)
-                .filter(group -> group.stopped().isDone() && !group.engine().holdsDatabase())
+                .filter(group ->
+                        group.stopped().isDone() && !group.engine().runner().holdsDatabase())
                 .ifPresent(group -> groups.remove(name, group));
     }
 

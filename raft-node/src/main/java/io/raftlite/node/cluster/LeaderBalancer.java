@@ -95,7 +95,7 @@ final class LeaderBalancer implements AutoCloseable {
     }
 
     private static boolean isMachineIdle(RunningGroup group) {
-        return group.engine().applierThread() == null;
+        return group.engine().runner().thread() == null;
     }
 
     /** Returns the group that this node should lead next. */

@@ -210,7 +210,9 @@ public final class ManagedGroups implements LocalGroups {
      */
     private void closeHalted(String name) throws IOException {
         groups.abandon(name);
-        if (groups.find(name).filter(old -> old.engine().holdsDatabase()).isPresent()) {
+        if (groups.find(name)
+                .filter(old -> old.engine().runner().holdsDatabase())
+                .isPresent()) {
             throw new IOException("its database stays open until a command, query or copy ends");
         }
     }

@@ -7,7 +7,6 @@ import io.raftlite.RecoveredState;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
-import io.raftlite.common.SerialExecutor;
 import io.raftlite.driver.MemberAssembly;
 import io.raftlite.driver.MemberStorage;
 import io.raftlite.http.HttpTransport;
@@ -16,28 +15,23 @@ import io.raftlite.http.Inbox;
 import io.raftlite.http.PeerStatus;
 import io.raftlite.http.SnapshotPuller;
 import io.raftlite.http.SystemClock;
-import io.raftlite.http.TokenBucket;
 import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.events.MessageCounts;
 import io.raftlite.node.events.ReplicaInternals;
-import io.raftlite.node.memory.GroupMemory;
 import io.raftlite.node.metrics.Meters;
 import io.raftlite.node.metrics.SlowCommandMonitor;
 import io.raftlite.node.state.DatabaseQueries;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
-import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.LogLimit;
-import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
 import io.undertow.server.HttpHandler;
-import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -48,13 +42,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +54,6 @@ import org.slf4j.LoggerFactory;
  * peers.
  */
 public final class Engine implements ReplicaInternals {
-    private static final long SLOW_QUERY_MILLIS = 100;
     private static final Logger logger = LoggerFactory.getLogger(Engine.class);
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -84,28 +74,16 @@ public final class Engine implements ReplicaInternals {
     private final MessageCounts messageCounts = new MessageCounts();
     private final LeaderPin pin = new LeaderPin();
     private final EngineBootstrap bootstrap;
-    /** Runs the state machine. */
-    private final SerialExecutor applier;
-    /** Completes the futures that the applier does not. */
-    private final SerialExecutor completer;
-
-    private final Executor background;
+    private final MachineRunner runner;
     private final MemberAssembly member;
     private final Replica replica;
     private final NodeStateMachine machine;
-    private final Optional<NodeDatabase> database;
-    private final Optional<DatabaseQueries> queries;
-    private final LogCacheBudget.Share cache;
-    private final DiskQueueBudget.Share diskQueue;
-    private final boolean hasDiskQueue;
-    private final GroupMemory sessionMemory;
+    private final BudgetShares shares;
     private final boolean isCatalog;
     private long persistedCommitIndex;
-    private long cacheBytes;
     private boolean defersSnapshots;
     private final Duration stallTimeout;
     private volatile Set<Stall> stalls = Set.of();
-    private volatile boolean isQuerying;
 
     /** Since when this member has known no leader; empty while it knows one. */
     private volatile OptionalLong leaderlessSinceNanos = OptionalLong.empty();
@@ -125,88 +103,81 @@ public final class Engine implements ReplicaInternals {
             boolean isFromBackup) {
         this.host = host;
         this.machine = machine;
-        this.database = database;
         this.lifecycle = lifecycle;
         this.directory = directory;
         this.config = config;
         this.birth = birth;
         this.isCatalog = config.group().isCatalog();
         this.budgets = budgets;
-        this.cache = budgets.caches().new Share();
-        this.cacheBytes = cacheBytes(false);
-        this.diskQueue = budgets.diskQueue().new Share();
-        // The one leader of a plain node limits what it sends. The catalog must bring the delete that frees a full
-        // disk.
-        this.hasDiskQueue = !host.isPlain() && !isCatalog && directory.isPresent();
-        lifecycle.onStop(diskQueue::close);
-        this.meters = new Meters(
-                birth.self(),
-                new SlowCommandMonitor(config.name(), config.electionTimeout(), this::name, this::waitingRequests),
-                !host.isPlain());
-        directory.ifPresent(data -> {
-            data.log().beforeFlush(meters::fsyncStarted);
-            data.log().onFlush(meters::fsyncFinished);
-        });
-        MemoryStorage memory = new MemoryStorage(host.background());
-        MemberStorage storage = directory
-                .map(DiskStorage::of)
-                .orElseGet(() -> MemberStorage.inMemory(RANDOM.nextLong(), birth.initial(), memory));
-        Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), storage.incarnation());
-        this.transport = host.transport(config.group().name(), identity);
-        // Before anything is sent: a stream announces the address of this node only when it opens.
-        transport.addresses(config.advertise(), config.members());
-        this.puller = new Lazy<>(
-                () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
-        this.applier = database.map(NodeDatabase::applier).orElseGet(() -> new SerialExecutor(host.workers()));
-        this.completer = new SerialExecutor(host.workers());
-        this.background = host.background();
-        SystemClock clock = new SystemClock();
-        // In a group that is created from a backup, only the member that has read the file can found the log.
-        boolean isOnlyFounder = isFromBackup && hasOnlyBackup(storage.recovered());
+        this.shares = new BudgetShares(host, config, budgets, directory, lifecycle);
+        this.runner = new MachineRunner(host, machine, database);
+        this.meters = openMeters();
+
+        EngineStorage storage = directory
+                .map(data -> EngineStorage.onDisk(host, data, database, budgets.snapshotWrites(), lifecycle))
+                .orElseGet(() -> EngineStorage.inMemory(host, birth, RANDOM.nextLong()));
+        this.snapshots = storage.snapshots();
+        // In a group that is created from a backup, only the member that has read the file can bootstrap the log.
+        boolean isOnlyFounder = isFromBackup && hasOnlyBackup(storage.member().recovered());
         // This needs the entries of the log, which forgets them when the replica starts it.
         this.holdsElections = directory
                 .filter(data -> host.holdsElections(config.group().name(), data))
                 .isPresent();
-        directory.ifPresent(data -> {
-            data.log().snapshots().throttle(bytes -> take(budgets.snapshotWrites(), bytes));
-            data.log().snapshots().reserveFrom(host.diskBudget());
-        });
-        this.snapshots = directory
-                .<SnapshotStore>map(data -> database.isPresent()
-                        ? new DatabaseSnapshots(
-                                data.log().snapshots(), database.get(), host.diskBudget(), host.copySlots(), background)
-                        : new DiskSnapshots(data.log().snapshots()))
-                .orElseGet(() -> new MemorySnapshots(memory));
-        // The loop starts last: it publishes to the monitor, which is created with the replica's status.
-        StatusMonitor[] first = new StatusMonitor[1];
+
+        this.transport = openTransport(storage.member().incarnation());
+        this.puller = new Lazy<>(
+                () -> transport.snapshotPuller(config.electionTimeout().multipliedBy(10)));
         this.loop = new EventLoop(
-                host.loop(config.advertise()),
-                hasDiskQueue ? diskQueue::admits : message -> true,
-                status -> publish(first[0], status),
-                meters::delay,
-                this::halted);
+                host.loop(config.advertise()), shares::admits, this::publish, meters::delay, this::halted);
         this.fetcher = new SnapshotDownloader(
-                config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call, () -> first[
-                        0].published()
-                        .commitIndex());
+                config.name(), puller, snapshots, host.diskBudget(), this::address, loop::call, this::commitIndex);
+        this.bootstrap = new EngineBootstrap(host, config, birth, directory.isPresent(), loop, transport);
+
+        RaftConfig core = coreConfig(storage.member());
+        this.stallTimeout = core.stallTimeout();
+        this.member = assemble(core, storage.member(), database);
+        this.replica = member.replica();
+        this.persistedCommitIndex = replica.status().commitIndex();
+        this.monitor = new StatusMonitor(replica.status(), host.background());
+        // The loop starts last, because its steps use all fields.
+        start(isOnlyFounder);
+    }
+
+    private Meters openMeters() {
+        Meters opened = new Meters(
+                birth.self(),
+                new SlowCommandMonitor(config.name(), config.electionTimeout(), this::name, this::waitingRequests),
+                !host.isPlain());
+        directory.ifPresent(data -> {
+            data.log().beforeFlush(opened::fsyncStarted);
+            data.log().onFlush(opened::fsyncFinished);
+        });
+        return opened;
+    }
+
+    private HttpTransport openTransport(long incarnation) {
+        Identity identity = new Identity(birth.cluster(), birth.self(), config.name(), incarnation);
+        HttpTransport opened = host.transport(config.group().name(), identity);
+        // Before anything is sent: a stream announces the address of this node only when it opens.
+        opened.addresses(config.advertise(), config.members());
+        return opened;
+    }
+
+    private MemberAssembly assemble(RaftConfig core, MemberStorage storage, Optional<NodeDatabase> database) {
         LogLimit lines = host.logLines();
         transport.limitLog(() -> lines.takeLine(LogLimit.WARNING));
         meters.slowness().limitLog(() -> lines.takeLine(LogLimit.WARNING));
-        this.queries = database.map(own -> new DatabaseQueries(own, background));
-        this.sessionMemory = host.memory().openGroup();
-        lifecycle.onStop(sessionMemory::close);
-        RaftConfig core = coreConfig(storage);
-        this.stallTimeout = core.stallTimeout();
-        this.bootstrap = new EngineBootstrap(host, config, birth, directory.isPresent(), loop, transport);
         Transport messages = PromotionGate.before(
-                messageCounts.counting(meters.metered(transport)), () -> machine.isTooSmall() && !votes(first[0]));
+                messageCounts.counting(meters.metered(transport)), () -> machine.isTooSmall() && !votes());
         Replica.Options options = new Replica.Options(
-                lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, sessionMemory);
-        this.member = new MemberAssembly(
+                lines, database.map(NodeDatabase::state), machine.restorable()::restoreIndex, shares.sessionMemory());
+        return new MemberAssembly(
                 new MemberAssembly.Parts(
                         core, birth.initial(), storage, machine, messages, fetcher, bootstrap, options),
-                new MemberAssembly.Threads(loop, applier, this::complete, clock));
-        this.replica = member.replica();
+                new MemberAssembly.Threads(loop, runner.applier(), runner::complete, new SystemClock()));
+    }
+
+    private void start(boolean isOnlyFounder) {
         bootstrap.start(member.bootstrap());
         replica.useBackupIndex(machine.restorable()::backupIndex);
         replica.limitPriority(priorityLimit());
@@ -214,10 +185,7 @@ public final class Engine implements ReplicaInternals {
         if (isOnlyFounder) {
             replica.markOnlyFounder();
         }
-        InliningLimits.count(background);
-        this.persistedCommitIndex = replica.status().commitIndex();
-        this.monitor = new StatusMonitor(replica.status(), background());
-        first[0] = monitor;
+        InliningLimits.count(host.background());
         member.start();
     }
 
@@ -254,11 +222,6 @@ public final class Engine implements ReplicaInternals {
         return holdsElections;
     }
 
-    /** Returns the index of the database; 0 if there is none. */
-    public CompletableFuture<Long> databaseIndex() {
-        return database.map(NodeDatabase::index).orElseGet(() -> CompletableFuture.completedFuture(0L));
-    }
-
     private void halted(Throwable cause) {
         try {
             logger.error("{} [STATE] the node halts: {}", config.name(), cause.toString(), cause);
@@ -268,24 +231,12 @@ public final class Engine implements ReplicaInternals {
         }
     }
 
-    private long cacheBytes(boolean isActive) {
-        return Math.min(cache.bytes(isActive), config.snapshotBytes());
+    private boolean votes() {
+        return monitor.published().configuration().isVoter(birth.self());
     }
 
-    private boolean votes(StatusMonitor statuses) {
-        return statuses.published().configuration().isVoter(birth.self());
-    }
-
-    private void take(TokenBucket rate, long bytes) throws InterruptedIOException {
-        if (lifecycle.isStopping()) {
-            throw new InterruptedIOException("the node is stopping");
-        }
-        try {
-            rate.take(bytes);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the node is stopping");
-        }
+    private long commitIndex() {
+        return monitor.published().commitIndex();
     }
 
     private RaftConfig coreConfig(MemberStorage storage) {
@@ -300,23 +251,16 @@ public final class Engine implements ReplicaInternals {
                 .priority(config.priority())
                 .snapshotBytes(config.snapshotBytes())
                 .maxCommandBytes(Calls.MAX_ENTRY_BYTES)
-                .logCacheBytes(cacheBytes)
+                .logCacheBytes(shares.cacheBytes())
                 .build();
     }
 
     /** Publishes the status after a loop iteration, and passes membership changes to the transport. */
-    private void publish(StatusMonitor to, Status status) {
+    private void publish(Status status) {
         transport.follow(status, peer -> URI.create(peer.address()));
         bootstrap.follow(status);
-        long share = cacheBytes(!status.asleep() && !lifecycle.isStopping());
-        if (share != cacheBytes) {
-            cacheBytes = share;
-            replica.limitCache(share);
-        }
-        if (hasDiskQueue) {
-            // A leader's entries count as open calls.
-            diskQueue.set(status.isLeader() ? 0 : directory.orElseThrow().log().waitingBytes());
-        }
+        shares.follow(status, replica);
+        runner.follow(replica);
         // Defer snapshots during a restore: each would copy all its chunks again.
         if (defersSnapshots != machine.restorable().isRestoring()) {
             defersSnapshots = !defersSnapshots;
@@ -332,8 +276,8 @@ public final class Engine implements ReplicaInternals {
         publishConditions(status);
         meters.afterStep(status, System.nanoTime());
         boolean isElected = pin.follow(status) && status.isLeader();
-        Status before = to.published();
-        to.publish(status);
+        Status before = monitor.published();
+        monitor.publish(status);
         if (isElected) {
             host.elected();
         } else if (isDeposed(before, status)) {
@@ -350,7 +294,6 @@ public final class Engine implements ReplicaInternals {
     }
 
     private void publishConditions(Status status) {
-        isQuerying = replica.isQuerying();
         Set<Stall> current = replica.stalls();
         if (!current.equals(stalls)) {
             stalls = current;
@@ -375,33 +318,10 @@ public final class Engine implements ReplicaInternals {
         return member;
     }
 
-    /** Returns how long the current command, query or snapshot has occupied the state machine. */
-    public long applierBusyNanos() {
-        return applier.busyNanos();
-    }
-
-    /** Returns for how long the latest slow query has run; empty if none runs. */
-    public OptionalLong slowQueryMillis() {
-        return queries.map(DatabaseQueries::runningNanos)
-                .orElseGet(() -> LongStream.of(isQuerying ? applier.busyNanos() : 0))
-                .map(TimeUnit.NANOSECONDS::toMillis)
-                .filter(millis -> millis >= SLOW_QUERY_MILLIS)
-                .min();
-    }
-
     /** Returns how long this member has known no leader; 0 if it knows one. */
     long leaderlessNanos() {
         OptionalLong since = leaderlessSinceNanos;
         return since.isPresent() ? System.nanoTime() - since.getAsLong() : 0;
-    }
-
-    /** Completes futures on the thread that applied the commands, because switching threads would cost more. */
-    private void complete(Runnable completions) {
-        if (Thread.currentThread() == applierThread()) {
-            completions.run();
-        } else {
-            completer.execute(completions);
-        }
     }
 
     private int waitingRequests() {
@@ -427,25 +347,7 @@ public final class Engine implements ReplicaInternals {
 
     /** Queries the state machine of this member. */
     public CompletableFuture<Applied> read(ByteBuffer query, Consistency consistency, long minIndex) {
-        return call((replica, result) -> read(replica, new Call.Read(query, consistency, minIndex), result));
-    }
-
-    /** Begins a query, on the loop. For a database the replica only confirms the read, and the query runs beside the commands. */
-    public void read(Replica replica, Call.Read read, CompletableFuture<Applied> result) {
-        if (queries.isEmpty() || machine.isInternal(read.query())) {
-            read.execute(replica, result);
-            return;
-        }
-        long nowMillis = replica.presentLogTimeMillis();
-        CompletableFuture<Applied> confirmed = new CompletableFuture<>();
-        var unused = confirmed.whenComplete((applied, failure) -> {
-            if (failure == null) {
-                queries.get().run(read.query(), nowMillis, applied, result);
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-        replica.read(NodeStateMachine.BARRIER, read.consistency(), read.minIndex(), confirmed);
+        return call((replica, result) -> runner.read(replica, new Call.Read(query, consistency, minIndex), result));
     }
 
     /** Completes when everything acknowledged before is applied here. */
@@ -477,12 +379,6 @@ public final class Engine implements ReplicaInternals {
         return loop.deadlineNanos();
     }
 
-    /** Returns the thread of the state machine, which also completes futures; null while it has no work. */
-    @Nullable
-    public Thread applierThread() {
-        return applier.thread();
-    }
-
     /** Returns the number of sessions that the replicated state remembers. */
     public int sessions() {
         return sessions;
@@ -490,7 +386,7 @@ public final class Engine implements ReplicaInternals {
 
     /** Returns whether this member leads, and should call {@link #expireSessions}. */
     public boolean isExpiryDue() {
-        return sessionMemory.isExpiryDue(System.nanoTime()) && status().isLeader();
+        return shares.sessionMemory().isExpiryDue(System.nanoTime()) && status().isLeader();
     }
 
     /** See {@link Replica#expireSessions}. After a failure, it is due again later. */
@@ -498,13 +394,12 @@ public final class Engine implements ReplicaInternals {
         var unused = call(Replica::expireSessions);
     }
 
-    /** Returns the executor of the state machine; its tasks run between two commands. */
-    public Executor applier() {
-        return applier;
+    public MachineRunner runner() {
+        return runner;
     }
 
     public Executor background() {
-        return background;
+        return host.background();
     }
 
     public NodeBudgets budgets() {
@@ -558,26 +453,6 @@ public final class Engine implements ReplicaInternals {
 
     public SnapshotReport snapshotReport() {
         return snapshots.report(monitor.status().snapshot(), fetcher.receiving());
-    }
-
-    /** Returns whether the state machine has a database that it has not closed. */
-    public boolean holdsDatabase() {
-        return database.filter(own -> !own.isClosed()).isPresent();
-    }
-
-    /** Has the database closed, after the loop has stopped; {@link #awaitMachine} waits for that. */
-    public void closeDatabase() {
-        database.ifPresent(NodeDatabase::close);
-    }
-
-    /** Waits for the state machine after the loop has stopped, unless it calls this; interrupts it after {@code limit}. */
-    public void awaitMachine(Duration limit) throws InterruptedException {
-        applier.close(limit);
-    }
-
-    /** Like {@link #awaitMachine}, for the callbacks of the last futures. */
-    public void awaitCallbacks(Duration limit) throws InterruptedException {
-        completer.close(limit);
     }
 
     /** Closes the connections to the peers. */

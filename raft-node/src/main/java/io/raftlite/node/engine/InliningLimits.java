@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * <p>Its optimizing compiler inlines every call that was made a hundred times. So it compiles the logger, the sockets and the store
  * again into each layer above them, and once more when the first snapshot takes a new branch. On a small machine, the hot methods wait
  * meanwhile. A compiler directive names calls that are not inlined: those that are made once for a batch, and two on the way of a
- * command. More of the latter would cost a warm node 4 %. Later versions of Java count differently.
+ * command. More of the latter would slow a warm node down. Later versions of Java count differently.
  *
  * <p>The directive concerns the methods of this library, and those of the JDK that link lambdas.
  *

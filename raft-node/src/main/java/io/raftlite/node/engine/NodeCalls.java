@@ -221,7 +221,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
             // The queue repeats the read until its timeout, and a client then asks the leader.
             result.completeExceptionally(new RaftException.NotLeader(NodeId.NONE));
         } else if (call instanceof Call.Read read) {
-            engine.read(replica, read, result);
+            engine.runner().read(replica, read, result);
         } else {
             call.execute(replica, result);
         }

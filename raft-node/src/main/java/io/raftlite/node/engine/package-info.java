@@ -5,6 +5,9 @@
  * <pre>
  *   {@link Engine}              connects the replica of one group with its disk, its state machine and its peers
  *   {@link EngineHost}          what the engine needs from its node, besides the {@link EngineSettings}
+ *   {@link EngineStorage}       its log and snapshots, on disk or in memory
+ *   {@link MachineRunner}       runs its state machine, its queries and its callbacks
+ *   {@link BudgetShares}        its shares of the node's memory
  *   {@link EngineBootstrap}     connects the rule that decides whether an empty group may start a log
  *   {@link GroupScheduler}      one thread that steps many groups
  *   {@link EventLoop}           one group's input queues, and its step

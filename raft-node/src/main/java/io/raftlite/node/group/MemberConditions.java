@@ -232,7 +232,7 @@ public final class MemberConditions implements GroupChecks.Group {
 
     /** A query that hangs causes no lag of an idle member, but keeps it from serving any other. */
     private boolean isMachineBusy() {
-        return engine.applierBusyNanos() >= timeoutNanos;
+        return engine.runner().busyNanos() >= timeoutNanos;
     }
 
     private boolean lags() {

@@ -97,7 +97,7 @@ record NodeReporter(
                 /* diskFull= */ detail(conditions, ConditionCode.DISK_FULL).isPresent(),
                 directory.map(DataDirectory::usage).map(this::disk),
                 /* transfers= */ OptionalLong.of(FileTransfers.preparing()),
-                engine.slowQueryMillis(),
+                engine.runner().slowQueryMillis(),
                 slow(),
                 /* failingTask= */ detail(conditions, ConditionCode.TASK_FAILING),
                 /* makesBackups= */ config.settings().backups().isPresent(),

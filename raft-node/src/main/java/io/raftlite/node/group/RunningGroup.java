@@ -25,14 +25,12 @@ import io.raftlite.node.bootstrap.NodeBootstrap;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.FutureCompleter;
 import io.raftlite.node.calls.OutOfResourceErrors;
-import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.GroupLifecycle;
 import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.engine.NodeCalls;
 import io.raftlite.node.events.EventFeed;
-import io.raftlite.node.host.LeadershipDrain;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.host.NodeSecurity;
 import io.raftlite.node.host.ShutdownHook;
@@ -42,17 +40,11 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.HttpServer;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.members.CommonVersion;
-import io.raftlite.node.members.ConsistencyMonitor;
 import io.raftlite.node.members.LocalMember;
 import io.raftlite.node.members.MemberAddresses;
-import io.raftlite.node.members.MemberRegistration;
 import io.raftlite.node.members.MoveValidator;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.metrics.NodeMetrics;
-import io.raftlite.node.recovery.RecoverableGroup;
-import io.raftlite.node.state.NodeDatabase;
-import io.raftlite.node.storage.Birth;
-import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.node.threads.SerialTask;
@@ -69,7 +61,6 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,20 +71,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One member of one group, with all its parts. Programs see it as a {@link RaftNode}, and routes as a {@link ServedNode}. Thread-safe. */
 public final class RunningGroup implements ServedNode, AutoCloseable {
-    private static final Logger logger = LoggerFactory.getLogger(RaftNode.class);
-
     private final RaftNode node;
     private final NodeConfig config;
     private final NodeHost host;
     private final NodeSecurity security;
-    private final Birth birth;
-    private final Optional<DataDirectory> directory;
-    private final Optional<NodeDatabase> database;
+    private final GroupData data;
     private final NodeReport report;
     private final NodeStateMachine machine;
     private final NodeBackups backups;
@@ -120,86 +105,43 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
             NodeHost host,
             NodeConfig config,
             NodeBudgets budgets,
-            Birth birth,
-            Optional<DataDirectory> directory,
-            StateMachine machine,
-            Optional<NodeDatabase> database,
+            GroupData data,
             int commandVersion,
-            Optional<NodeBootstrap.CatalogIdentity> given) {
+            boolean isFromBackup) {
         this.config = config;
         this.node = new RaftNode(this);
         this.refusals = new AccessDeniedLog(config.name());
         this.host = host;
         this.security = host.security();
-
-        this.birth = birth;
-        this.directory = directory;
-        this.database = database;
+        this.data = data;
         this.machine = new NodeStateMachine(
-                config.name(),
-                machine,
-                config.spoolDirectory(),
-                config.inMemory(),
-                () -> directory.isPresent() && directory.get().log().isFull());
+                config.name(), data.machine(), config.spoolDirectory(), config.inMemory(), data::isDiskFull);
         this.completer = new FutureCompleter(host.callbacks());
-        boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
-                .isPresent();
-        this.engine = new Engine(
-                host,
-                host.engineSettings(config),
-                budgets,
-                birth,
-                directory,
-                this.machine,
-                database,
-                lifecycle,
-                isFromBackup);
-        completer.setApplier(engine::applierThread);
+        this.engine = startEngine(budgets, isFromBackup);
+        completer.setApplier(engine.runner()::thread);
+
         // The catalog takes no restore, so its backups would be useless.
         this.schedule = config.group().isCatalog() ? Optional.empty() : host.backupSchedule(config);
-        this.conditions = new MemberConditions(host, config.group().name(), engine, lifecycle, directory, schedule);
-        // The catalog decides who founds its groups.
-        boolean foundsAlone = !config.group().isRunTime()
-                && config.join().isEmpty()
-                && config.members().size() == 1;
-        this.report = new NodeReporter(
-                this, host, config, birth, engine, conditions, this.machine, directory, schedule, foundsAlone);
-        this.member = new LocalMember(
-                config.name(),
-                report.digestVersion(),
-                config.advertise(),
-                birth.cluster(),
-                engine.monitor()::published,
-                engine::address,
-                security.peers(),
-                host.background());
+        this.conditions =
+                new MemberConditions(host, config.group().name(), engine, lifecycle, data.directory(), schedule);
+        this.report = newReporter();
+        this.member = newMember();
+
+        MoveValidator moves = new MoveValidator(member, engine.transport());
         this.callContext = new NodeCalls(
                 engine,
                 lifecycle,
-                new MoveValidator(member, engine.transport()),
+                moves,
                 config.electionTimeout(),
                 !config.group().isPlain());
         callContext.refuseReadsWhile(conditions::isOvertaken);
-        Duration retryTimeout = config.settings().retryTimeout();
-        this.calls = Calls.ofProgram(callContext, retryTimeout, completer, config.hasTokens());
+        this.calls = Calls.ofProgram(callContext, config.settings().retryTimeout(), completer, config.hasTokens());
         this.requests = Calls.ofRequests(callContext, config.electionTimeout().multipliedBy(2));
-        this.reads = new StateReads(this, this.machine, calls, completer, budgets.waiters(), conditions::isOvertaken);
+        this.reads = new StateReads(this, machine, calls, completer, budgets.waiters(), conditions::isOvertaken);
+
         this.hooks = new ApplicationHooks(
                 config.name(), status(), this::writeHere, engine.meters().taskFailures(), host.background());
-        BackupTrial trial = new BackupTrial(
-                machine, this.machine.restorable(), database, engine.applier(), lifecycle::isStopping, this::haltWith);
-        this.backups = new NodeBackups(
-                this,
-                birth,
-                calls,
-                machine,
-                this.machine,
-                database,
-                trial,
-                host.diskBudget(),
-                engine::logTimeMillis,
-                () -> engine.lastKeyHashes(BackupHeader.MAX_KEYS),
-                () -> host.catalogFields(config));
+        this.backups = newBackups();
         this.feed = new EventFeed(this, config.electionTimeout(), engine.meters(), engine.messageCounts(), engine);
         engine.monitor().follow(status -> {
             hooks.publish(status);
@@ -208,53 +150,74 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         this.version = new CommonVersion(security.peers(), this::status, commandVersion);
         this.versionCheck = new Lazy<>(() -> everySecond("the check of versions", version::mayRise, version::refresh));
         NodeReporter.started();
+        closePartsOnStop();
+    }
+
+    private Engine startEngine(NodeBudgets budgets, boolean isFromBackup) {
+        return new Engine(
+                host,
+                host.engineSettings(config),
+                budgets,
+                data.birth(),
+                data.directory(),
+                machine,
+                data.database(),
+                lifecycle,
+                isFromBackup);
+    }
+
+    private NodeReport newReporter() {
+        // The catalog decides who bootstraps its groups.
+        boolean foundsAlone = !config.group().isRunTime()
+                && config.join().isEmpty()
+                && config.members().size() == 1;
+        return new NodeReporter(
+                this, host, config, data.birth(), engine, conditions, machine, data.directory(), schedule, foundsAlone);
+    }
+
+    private LocalMember newMember() {
+        return new LocalMember(
+                config.name(),
+                report.digestVersion(),
+                config.advertise(),
+                data.birth().cluster(),
+                engine.monitor()::published,
+                engine::address,
+                security.peers(),
+                host.background());
+    }
+
+    private NodeBackups newBackups() {
+        BackupTrial trial = new BackupTrial(
+                data.machine(),
+                machine.restorable(),
+                data.database(),
+                engine.runner().applier(),
+                lifecycle::isStopping,
+                this::haltWith);
+        return new NodeBackups(
+                this,
+                data.birth(),
+                calls,
+                data.machine(),
+                machine,
+                data.database(),
+                trial,
+                host.diskBudget(),
+                engine::logTimeMillis,
+                () -> engine.lastKeyHashes(BackupHeader.MAX_KEYS),
+                () -> host.catalogFields(config));
+    }
+
+    private void closePartsOnStop() {
         // When a node halts, its open calls fail at once.
         lifecycle.onStop(calls::close);
         lifecycle.onStop(requests::close);
-        var unused = stopped()
-                .whenComplete((done, failure) -> this.machine.restorable().close());
+        var unused =
+                stopped().whenComplete((done, failure) -> machine.restorable().close());
         // The connections of the host stay open, so the other members would not notice that this group has halted.
         lifecycle.onStop(engine.transport()::close);
         lifecycle.onceServed(feed::close);
-    }
-
-    /** Starts what runs beside the requests. */
-    private void startChecks(Optional<Catalog> catalog) {
-        RecoverableGroup recoverable = new RecoverableGroup(
-                config, birth, engine, directory, catalog, () -> obstacle().isEmpty(), this::change);
-        host.recovery().add(recoverable);
-        lifecycle.onStop(() -> host.recovery().remove(recoverable));
-        host.watchHeap(lifecycle, this::halt);
-        host.groupChecks().add(lifecycle, conditions);
-        LeadershipDrain.Group drainable =
-                new LeadershipDrain.Group(config.group().name(), engine, callContext);
-        host.drain().add(drainable);
-        lifecycle.onStop(() -> host.drain().remove(drainable));
-        var unusedCopy = engine.transport().copied().thenAccept(reason -> {
-            // This node runs on a copy of a member's data, and must not vote.
-            logger.error("{} [MEMBER] the node halts: {}", config.name(), reason);
-            lifecycle.halt(new NodeException(reason));
-        });
-        var unused = ready();
-        everySecond("the expiry of sessions", engine::isExpiryDue, engine::expireSessions);
-        everySecond("the check of restores", backups::isDue, backups::check);
-        schedule.ifPresent(own -> host.scheduleBackups(lifecycle, () -> own.run(this, birth.cluster(), this::backup)));
-        Optional<URI> contact = config.group().isRunTime() ? config.join() : NodeBootstrap.contact(config, birth);
-        List<URI> others = new ArrayList<>(host.recovery().survivors(config));
-        others.addAll(config.members().values());
-        MemberRegistration joining = new MemberRegistration(
-                member, contact, others, config.settings().isStandby());
-        SerialTask registration = everySecond(
-                "the check of its membership", () -> !lifecycle.isAsked() && joining.isDue(), joining::register);
-        if (joining.isDue()) {
-            registration.wake();
-        }
-        if (!config.settings().checkData().isZero()) {
-            ConsistencyMonitor data =
-                    new ConsistencyMonitor(member, config.settings().checkData(), this::digest, this::haltForWrongData);
-            everySecond(
-                    "the check of its data", () -> data.isDue() && obstacle().isEmpty(), data::check);
-        }
     }
 
     /** Starts a group on a host, which must route its requests to {@link #nodeHandler}. */
@@ -268,23 +231,15 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
             throws NodeException {
         // The state machine may throw here, so this comes before anything is opened.
         int commandVersion = machine.commandVersion();
-        Birth birth = given.isPresent()
-                ? given.get().birth()
-                : NodeBootstrap.of(config, host.config().data(), host.security().peers());
-        Optional<NodeDatabase> database = NodeBootstrap.database(host, config, machine);
-        StateMachine driven = database.<StateMachine>map(NodeDatabase::state).orElse(machine);
-        Optional<DataDirectory> directory = Optional.empty();
-        if (!config.inMemory()) {
-            directory = Optional.of(NodeBootstrap.open(host, config, birth, driven, database, given));
-            birth = directory.get().birth();
-        }
-        RunningGroup group =
-                new RunningGroup(host, config, budgets, birth, directory, driven, database, commandVersion, given);
+        GroupData data = GroupData.open(host, config, machine, given);
+        boolean isFromBackup = given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
+                .isPresent();
+        RunningGroup group = new RunningGroup(host, config, budgets, data, commandVersion, isFromBackup);
         boolean isStarted = false;
         try {
             group.handler = new NodeHandler(
                     group, config, host.security(), group.engine, group.callContext, api -> web.apply(group.node, api));
-            group.startChecks(config.group().isCatalog() ? Optional.of((Catalog) machine) : Optional.empty());
+            new GroupTasks(group, data).start(group.member, group.backups, group.schedule);
             isStarted = true;
             return group;
         } finally {
@@ -339,7 +294,8 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     public int commonVersion() {
         var unused = versionCheck.get();
-        boolean mayBlock = !NodeHost.isProtocolThread() && Thread.currentThread() != engine.applierThread();
+        boolean mayBlock = !NodeHost.isProtocolThread()
+                && Thread.currentThread() != engine.runner().thread();
         return mayBlock ? version.awaitFirst(host.background()) : version.get();
     }
 
@@ -400,7 +356,8 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     @Override
     public String whoseBackup(Path backup) throws IOException {
-        return Backup.verify(backup).describeOrigin(birth.clusterName(), birth.cluster());
+        return Backup.verify(backup)
+                .describeOrigin(data.birth().clusterName(), data.birth().cluster());
     }
 
     @Override
@@ -435,7 +392,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
                 served == null ? 0 : served.clients().inFlight(),
                 engine.loop().queues(),
                 engine.sessions(),
-                directory.map(DataDirectory::usage),
+                data.directory().map(DataDirectory::usage),
                 engine.meters().fsyncTimes());
     }
 
@@ -534,11 +491,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     /** Returns the size of the log, the snapshots and the database; reads the disk. */
     public long diskBytes() {
-        return directory
-                        .map(DataDirectory::usage)
-                        .map(disk -> disk.logBytes() + disk.snapshotBytes())
-                        .orElse(0L)
-                + database.map(NodeDatabase::sizeBytes).orElse(0L);
+        return data.diskBytes();
     }
 
     public NodeHandler nodeHandler() {
@@ -582,12 +535,6 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         return lifecycle;
     }
 
-    /** Halts the node because its data is wrong, and makes all later starts with it fail. */
-    private void haltForWrongData(String reason) {
-        directory.ifPresent(data -> data.condemn(reason));
-        haltWith(new IllegalStateException(reason, DamagedDataException.withRemedy(reason)));
-    }
-
     public Shutdown.Group parts() {
         return new Shutdown.Group(
                 config.name(),
@@ -597,6 +544,6 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
                 List.of(calls, requests),
                 hooks,
                 Optional.ofNullable(handler).map(NodeHandler::clients),
-                directory);
+                data.directory());
     }
 }

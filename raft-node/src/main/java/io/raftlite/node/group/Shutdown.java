@@ -97,9 +97,9 @@ public final class Shutdown {
         groups.forEach(group -> group.lifecycle.stopServing());
         // The threads that write to the disk must end before it is closed.
         finish((group, deadline) -> group.engine.loop().stop());
-        groups.forEach(group -> group.engine.closeDatabase());
-        finish((group, deadline) -> group.engine.awaitMachine(left(deadline)));
-        finish((group, deadline) -> group.engine.awaitCallbacks(left(deadline)));
+        groups.forEach(group -> group.engine.runner().closeDatabase());
+        finish((group, deadline) -> group.engine.runner().awaitMachine(left(deadline)));
+        finish((group, deadline) -> group.engine.runner().awaitCallbacks(left(deadline)));
         for (Group group : groups) {
             group.calls.forEach(Calls::close);
             group.callContext.close();

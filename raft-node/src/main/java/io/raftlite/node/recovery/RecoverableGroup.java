@@ -48,8 +48,9 @@ public record RecoverableGroup(
     /** Describes the copy, and fails if the group has stopped. */
     CompletableFuture<Copy> copy(String groupId) {
         // A database that a leader feeds is not ahead for long, and its applier may be busy.
-        CompletableFuture<Long> database =
-                isReady.getAsBoolean() ? CompletableFuture.completedFuture(0L) : engine.databaseIndex();
+        CompletableFuture<Long> database = isReady.getAsBoolean()
+                ? CompletableFuture.completedFuture(0L)
+                : engine.runner().databaseIndex();
         return database.thenCompose(index -> {
             // The log is read after the database, so a jump that has moved the database shows in it.
             CompletableFuture<Copy> copy = new CompletableFuture<>();
