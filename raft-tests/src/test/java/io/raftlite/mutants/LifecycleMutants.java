@@ -29,7 +29,7 @@ final class LifecycleMutants {
             Map.entry("a wiped founder takes its recovered cluster for another one", 261L),
             Map.entry("a log file that was cut passes for a crash", 3L),
             Map.entry("a missing last log file passes for a shorter log", 294L),
-            Map.entry("a log from a backup forgets its keys", 6512L),
+            Map.entry("the keys of a backup get the time 0", 17L),
             Map.entry("two logs from one backup begin at one index", 427L),
             Map.entry("a second plan keeps the orders of the first", 107L));
 
@@ -215,10 +215,10 @@ final class LifecycleMutants {
                                 "!isBarred ? Next.BAR : isDamaged()",
                                 "!isBarred && !isDamaged() ? Next.BAR : isDamaged()"),
                 of(
-                        "a log from a backup forgets its keys",
+                        "the keys of a backup get the time 0",
                         "replica/Applier.java",
                         "inherited.addAll(keyHashes.duplicate(), startMillis);",
-                        "",
+                        "inherited.addAll(keyHashes.duplicate(), 0);",
                         "a command is applied once"),
                 of(
                         "two logs from one backup begin at one index",

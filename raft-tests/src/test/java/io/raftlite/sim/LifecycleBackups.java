@@ -6,15 +6,19 @@ import io.raftlite.NodeId;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.node.http.Problem;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.sim.NumberList.Summary;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +51,10 @@ final class LifecycleBackups {
 
     private static final long TIMEOUT_NANOS = 20 * SECOND;
     private static final int ATTEMPTS = 4;
+
+    /** A run is shorter than the life of an idempotency key, and a real log is much older. */
+    private static final Duration AGE = Duration.ofDays(400);
+
     private static final int MAGIC_AND_FORMAT_BYTES = 12;
 
     @SuppressWarnings("ArrayRecordComponent") // Files are never compared.
@@ -57,6 +65,29 @@ final class LifecycleBackups {
                 return new BackupHeader(in.readUTF(), in.readUTF());
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
+            }
+        }
+
+        /** Returns the file as a log would have written it that had been idle for so long before its first entry. */
+        byte[] ofOlderLog(Duration idle) {
+            BackupHeader own = header();
+            String logTime = " logTime=" + (own.logTimeMillis() + idle.toMillis());
+            String origin = own.origin().replaceFirst("( logTime=\\d+)?(?= index=)", logTime);
+            ByteArrayOutputStream older = new ByteArrayOutputStream();
+            try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+                in.skipNBytes(MAGIC_AND_FORMAT_BYTES);
+                in.skipNBytes(in.readUnsignedShort());
+                in.skipNBytes(in.readUnsignedShort());
+                BackupFormat.write(new BackupHeader(own.clusterName(), origin), out -> copyChunks(in, out), older);
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+            return older.toByteArray();
+        }
+
+        private static void copyChunks(DataInputStream in, OutputStream out) throws IOException {
+            for (int length = in.readInt(); length > 0; length = in.readInt()) {
+                out.write(in.readNBytes(length));
             }
         }
     }
@@ -221,8 +252,15 @@ final class LifecycleBackups {
         BackupFile file = firstStates.get(chosen.name);
         boolean isDone = run.hasFaults()
                 && run.operator().client().delete(file.name)
-                && run.operator().client().create(file.name, file.bytes);
-        run.threads().await(() -> !isDone || leaderOf(file.name).isPresent(), TIMEOUT_NANOS);
+                && run.operator().client().create(file.name, file.ofOlderLog(AGE));
+        // The checker knows a log from its id on.
+        run.threads()
+                .await(
+                        () -> !isDone
+                                || leaderOf(file.name)
+                                        .filter(copy -> copy.logId != 0)
+                                        .isPresent(),
+                        TIMEOUT_NANOS);
         Optional<GroupCopy> created = leaderOf(file.name)
                 .filter(copy ->
                         isDone && copy.group != file.source && copy.group.initial.equals(firstStateOf(file.name)));

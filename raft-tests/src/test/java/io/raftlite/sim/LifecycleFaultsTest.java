@@ -25,13 +25,10 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 class LifecycleFaultsTest {
     private static final int SAMPLE = 3;
 
-    /** The number of seeds that reach every operation, fault and situation, together with {@link #RARE}. */
+    /** The number of seeds that reach every operation, fault and situation. */
     private static final int ENOUGH = 360;
 
     private static final int REPORTED_EVENTS = 150;
-
-    /** A seed that repeats a write of a backup, which fewer than one in a thousand do. */
-    private static final long RARE = 6_512;
 
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
@@ -89,9 +86,6 @@ class LifecycleFaultsTest {
 
         // Other seeds may miss a rare situation by chance.
         if (seeds >= ENOUGH && Long.getLong("raft.first", 1) == 1) {
-            LifecycleSeedRunner.Result rare = new LifecycleSeedRunner(Map.of()).run(RARE, REPORTED_EVENTS);
-            assertThat(rare.violation()).as(rare::report).isEmpty();
-            totals.putAll(rare.counts());
             assertThat(totals.keySet())
                     .containsAll(names("", LifecycleSituation.values()))
                     .containsAll(names("operation ", LifecycleOperator.Operation.values()))
