@@ -145,7 +145,8 @@ final class Candidate extends Role {
         if (now < repeatNanos) {
             return;
         }
-        if (now < deadlineNanos && server.recovery().isElectedBy(this::mayGrant)) {
+        boolean isWilling = transfer || server.eligibility().mayCampaign(now);
+        if (isWilling && now < deadlineNanos && server.recovery().isElectedBy(this::mayGrant)) {
             requestVotes();
             repeatAt(now + server.electionTimeoutNanos());
         } else if (server.eligibility().mayCampaign(now)) {

@@ -97,6 +97,18 @@ class SlowDiskTest {
     }
 
     @Test
+    void a_candidate_that_is_held_back_repeats_no_request() {
+        TestServer candidate = standing(Duration.ofSeconds(3));
+        candidate.sent();
+        candidate.raft.limitPriority(0);
+
+        candidate.advance(Duration.ofSeconds(1));
+
+        assertThat(candidate.sent(VoteRequest.class)).isEmpty();
+        assertThat(candidate.status().role()).isEqualTo(RoleName.FOLLOWER);
+    }
+
+    @Test
     void a_candidate_that_slept_while_its_vote_was_written_does_not_wait_for_as_long_again() {
         TestServer candidate = standing(Duration.ofHours(1));
 
