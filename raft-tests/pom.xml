@@ -256,6 +256,82 @@
             </dependencies>
         </profile>
         <profile>
+            <!-- Lets PIT choose mutants, for the fast tests of all modules: mvn -Ppit process-test-classes. -->
+            <id>pit</id>
+            <properties>
+                <!-- The sample: so many mutants of each class, evenly spread. -->
+                <pit.sample>10</pit.sample>
+            </properties>
+            <dependencies>
+                <!-- PIT mutates only direct dependencies. -->
+                <dependency>
+                    <groupId>io.raftlite</groupId>
+                    <artifactId>raft-storage</artifactId>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.pitest</groupId>
+                        <artifactId>pitest-maven</artifactId>
+                        <version>1.30.2</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>org.pitest</groupId>
+                                <artifactId>pitest-junit5-plugin</artifactId>
+                                <version>1.2.3</version>
+                            </dependency>
+                        </dependencies>
+                        <configuration>
+                            <crossModule>true</crossModule>
+                            <additionalClasspathElements>
+                                <element>${project.basedir}/../raft-core/target/test-classes</element>
+                                <element>${project.basedir}/../raft-node/storage/target/test-classes</element>
+                                <element>${project.basedir}/../raft-node/target/test-classes</element>
+                            </additionalClasspathElements>
+                            <targetClasses>
+                                <param>~io\.raftlite\.[A-Z][\w$]*</param>
+                                <param>~.*\.replica\.(Sessions|SessionResults|KeyedResults|RecentKeys)(\$.*)?</param>
+                                <param>~.*\.storage\.(LogRecovery|BaseSnapshotSelector)(\$.*)?</param>
+                                <param>~.*\.(recovery|catalog)\.\w*Planner(\$.*)?</param>
+                            </targetClasses>
+                            <targetTests>
+                                <param>~io\.raftlite\.(replica\.)?\w*Test</param>
+                                <param>~.*\.scenario\.(\w*Scenarios|RandomFaults)Test</param>
+                                <param>~.*\.sim\.(Lease|Stall)ScenariosTest</param>
+                                <param>*.explore.ExplorationTest</param>
+                                <param>~.*\.storage\.(LogRecovery|BaseSnapshotSelector|\w*CrashPoint|DataDirectory|IncompleteCopy|SharedLog)Test</param>
+                                <param>~.*\.node\.(recovery|catalog)\.\w*Test</param>
+                            </targetTests>
+                            <!-- These only report, check, or serve the exploration. -->
+                            <excludedClasses>*.ServerLogger*,*.RecurringLogThrottle,*.Status*,*.RaftException*,*.RaftConfig*,*.Invariants,*.Checks,*.StateHash</excludedClasses>
+                            <excludedMethods>hash,stateHash,copy,check,toString,hashCode,lambda$hash$*</excludedMethods>
+                            <avoidCallsTo>org.slf4j,io.raftlite.ServerLogger,io.raftlite.Checks</avoidCallsTo>
+                            <!-- A recorded trace fails for every change, also for a harmless one. -->
+                            <excludedTestClasses>*.GoldenScenariosTest,*.PublicApiTest</excludedTestClasses>
+                            <excludedGroups>long,jvm</excludedGroups>
+                            <features>+CLASSLIMIT(limit[${pit.sample}])</features>
+                            <parseSurefireConfig>false</parseSurefireConfig>
+                            <jvmArgs>-Xmx2g,-XX:TieredStopAtLevel=1,-XX:+UseSerialGC,-Dtests.appender=file</jvmArgs>
+                            <threads>2</threads>
+                            <timeoutFactor>2</timeoutFactor>
+                            <timeoutConstant>8000</timeoutConstant>
+                            <outputFormats>CSV,HTML</outputFormats>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <phase>process-test-classes</phase>
+                                <goals>
+                                    <goal>mutationCoverage</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
             <id>chaos</id>
             <build>
                 <plugins>
