@@ -13,6 +13,7 @@ import io.raftlite.Message.PreVoteRequest;
 import io.raftlite.Message.PreVoteResponse;
 import io.raftlite.Message.VoteRequest;
 import io.raftlite.Message.VoteResponse;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,18 @@ class FoundingTest {
         assertThat(status.configuration().members())
                 .extracting(Member::incarnation)
                 .containsExactly(OWN_DISK, 6L, 0L);
+    }
+
+    @Test
+    void the_only_founder_campaigns_even_with_priority_0() {
+        TestServer server = TestServer.of(settings().priority(0).build(), 3, 0, NodeId.NONE);
+        server.advance(Duration.ofSeconds(5));
+        assertThat(server.sent()).isEmpty();
+
+        server.raft.markOnlyFounder();
+        server.advance(Duration.ofSeconds(5));
+
+        assertThat(server.sent(PreVoteRequest.class)).hasSize(2);
     }
 
     @Test
@@ -258,9 +271,16 @@ class FoundingTest {
     }
 
     @Test
-    void every_verdict_allows_responses() {
-        Message response = new PreVoteResponse(new Envelope(CLUSTER, B, A, 6, 0, 1), 1, true);
+    void every_verdict_allows_responses_and_only_two_allow_requests() {
+        Envelope envelope = new Envelope(CLUSTER, B, A, 6, 0, 1);
 
-        assertThat(Handshake.Verdict.values()).allMatch(verdict -> verdict.allows(response));
+        assertThat(Handshake.Verdict.values())
+                .allMatch(verdict -> verdict.allows(new PreVoteResponse(envelope, 1, true)));
+        assertThat(Handshake.Verdict.values())
+                .filteredOn(verdict -> verdict.allows(new PreVoteRequest(envelope, 1, EntryId.ZERO)))
+                .containsExactly(Handshake.Verdict.ADMITTED, Handshake.Verdict.PRE_VOTES_ONLY);
+        assertThat(Handshake.Verdict.values())
+                .filteredOn(verdict -> verdict.allows(new VoteRequest(envelope, 1, EntryId.ZERO)))
+                .containsExactly(Handshake.Verdict.ADMITTED);
     }
 }

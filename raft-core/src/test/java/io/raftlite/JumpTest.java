@@ -85,6 +85,37 @@ class JumpTest {
     }
 
     @Test
+    void a_follower_refuses_to_jump_and_to_repair() {
+        TestServer follower = TestServer.of(3, 1, NodeId.NONE, 1);
+
+        follower.raft.jump(1, TARGET, 0);
+        follower.raft.repair(2, new RepairStep(RepairStep.Kind.BAR, C, 0, false));
+        follower.endIteration();
+
+        assertThat(follower.failure(1)).isInstanceOf(RaftException.NotLeader.class);
+        assertThat(follower.failure(2)).isInstanceOf(RaftException.NotLeader.class);
+    }
+
+    @Test
+    void a_recovered_log_is_jumping_only_if_it_ends_with_the_announcement() {
+        SnapshotMeta birth = SnapshotMeta.birth(Configuration.ofVoters(List.of(B, C)));
+        List<Entry> entries = List.of(TestServer.entry(1, 1), JUMP.toEntry(JUMP.announcement(), 0));
+
+        for (int last = 1; last <= 2; last++) {
+            RecoveredState log = new RecoveredState(
+                    new HardState(1, NodeId.NONE),
+                    0,
+                    birth,
+                    List.of(),
+                    List.of(new EntryId(1, 1)),
+                    last,
+                    entries.subList(0, last));
+
+            assertThat(log.isJumping()).isEqualTo(last == 2);
+        }
+    }
+
+    @Test
     void a_leader_appends_no_command_and_no_configuration_in_the_gap() {
         TestServer leader = TestServer.leader(3);
         leader.runUntilIdle(B, C);

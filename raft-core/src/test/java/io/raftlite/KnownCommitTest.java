@@ -53,6 +53,20 @@ class KnownCommitTest {
     }
 
     @Test
+    void a_restart_does_not_end_the_wait_of_a_copy_that_has_only_its_first_configuration() {
+        RecoveredState first = new RecoveredState(
+                new HardState(2, NodeId.NONE),
+                LEADER_COMMIT,
+                SnapshotMeta.birth(ONLY_A),
+                List.of(),
+                List.of(new EntryId(1, 1)),
+                1,
+                List.of(TestServer.entry(1, 1)));
+
+        assertThat(leadsLater(TestServer.of(first))).isFalse();
+    }
+
+    @Test
     void a_recovery_ends_the_wait() {
         Configuration survivors = new Configuration(ONLY_A.members(), List.of(), 1);
 

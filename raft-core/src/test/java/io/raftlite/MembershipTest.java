@@ -171,6 +171,20 @@ class MembershipTest {
     }
 
     @Test
+    void joining_member_that_has_stored_the_log_at_once_but_applied_it_late_needs_another_round() {
+        TestServer leader = joining();
+        leader.matched(D, 2, 2);
+        for (int timeout = 0; timeout < 3; timeout++) {
+            silence(leader, D);
+            leader.applied(D, 2, OptionalLong.of(0));
+        }
+
+        leader.applied(D, 2, OptionalLong.of(2));
+
+        assertThat(leader.status().configuration().isVoter(D)).isFalse();
+    }
+
+    @Test
     void member_that_has_restarted_shows_again_that_it_can_apply_the_log() {
         TestServer leader = stableLeader();
         change(leader, new Add(D, "d", false));

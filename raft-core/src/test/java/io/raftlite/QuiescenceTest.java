@@ -264,7 +264,7 @@ class QuiescenceTest {
         leader.advance(Duration.ofHours(1));
         leader.raft.read(1);
 
-        assertThat(Duration.ofNanos(leader.status().leaderSilenceNanos())).isGreaterThanOrEqualTo(Duration.ofHours(1));
+        assertThat(Duration.ofNanos(leader.status().leaderSilenceNanos())).isEqualTo(Duration.ofHours(1));
         assertThat(leader.status().peers()).allMatch(peer -> peer.silenceNanos() == 0);
     }
 
@@ -285,6 +285,20 @@ class QuiescenceTest {
         follower.receive(new Heartbeat(follower.from(B), 1, 3, 0, 0, true));
 
         assertThat(follower.raft.nextDeadlineNanos()).isLessThan(NEVER);
+    }
+
+    @Test
+    void follower_whose_read_waits_for_a_response_stays_active() {
+        TestServer follower = quietFollower(SLEEPS);
+        follower.raft.read(1);
+        for (int round = 0; round < 6; round++) {
+            follower.advance(SLEEPS.heartbeat());
+            follower.receive(new Heartbeat(follower.from(B), 1, 2, 0));
+        }
+
+        follower.receive(sleep(follower));
+
+        assertThat(follower.status().asleep()).isFalse();
     }
 
     @Test

@@ -51,13 +51,14 @@ class ReadTest {
     }
 
     @Test
-    void a_read_index_request_without_a_response_is_repeated_when_the_leader_is_heard() {
+    void a_read_index_request_without_a_response_is_repeated_once_for_each_heartbeat_interval() {
         TestServer follower = follower();
         follower.raft.read(7);
         follower.endIteration();
         follower.sent();
         follower.advance(Duration.ofMillis(100));
 
+        follower.receive(new Heartbeat(follower.from(B), 1, 0, 0));
         follower.receive(new Heartbeat(follower.from(B), 1, 0, 0));
 
         assertThat(follower.sent(ReadIndexRequest.class)).hasSize(1);
@@ -175,6 +176,52 @@ class ReadTest {
     }
 
     @Test
+    void expired_reads_of_a_leader_are_reported_once_and_the_others_are_confirmed() {
+        TestServer leader = leader(3);
+        // Reads 0 and 1 get a round, and the later ones wait for the next. The follower's request has the number 0 too.
+        leader.raft.read(0);
+        leader.raft.read(1);
+        leader.endIteration();
+        leader.raft.read(2);
+        leader.raft.read(3);
+        leader.receive(new ReadIndexRequest(leader.from(B), 1));
+
+        leader.raft.expire(0);
+        leader.raft.expire(2);
+        leader.raft.expire(9);
+        List<Message> others = leader.runUntilIdle(B, C);
+
+        assertThat(leader.failure(0)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(leader.failure(2)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(leader.results).hasSize(4).endsWith(new Ready.ReadConfirmed(1, 1), new Ready.ReadConfirmed(3, 1));
+        assertThat(others).singleElement().isInstanceOf(ReadIndexResponse.class);
+    }
+
+    @Test
+    void a_deposed_leader_fails_the_reads_of_the_round_and_those_that_wait_for_the_next() {
+        TestServer leader = leader(3);
+        leader.raft.read(7);
+        leader.endIteration();
+        leader.raft.read(8);
+
+        leader.receive(new Heartbeat(leader.from(B), 2, 0, 0));
+
+        assertThat(leader.failure(7)).isInstanceOf(RaftException.NotLeader.class);
+        assertThat(leader.failure(8)).isInstanceOf(RaftException.NotLeader.class);
+    }
+
+    @Test
+    void a_lease_read_at_a_follower_asks_the_leader() {
+        TestServer follower = follower();
+
+        follower.raft.leaseRead(7);
+        follower.endIteration();
+
+        assertThat(follower.results).isEmpty();
+        assertThat(follower.sent(ReadIndexRequest.class)).hasSize(1);
+    }
+
+    @Test
     void a_leader_responds_to_a_read_index_request_once_a_majority_echoes_a_later_sequence() {
         TestServer leader = leader(3);
         leader.propose(1, "x");
@@ -204,15 +251,22 @@ class ReadTest {
     }
 
     @Test
-    void questions_that_have_not_left_yet_are_replaced_by_the_next_of_the_same_follower() {
+    void a_request_that_waits_for_a_round_is_replaced_only_by_the_next_of_the_same_follower() {
         TestServer leader = leader(3);
-        for (long nonce = 1; nonce <= 5; nonce++) {
+        leader.raft.read(7);
+        leader.endIteration();
+
+        leader.raft.read(8);
+        leader.receive(new ReadIndexRequest(new Envelope(TestServer.CLUSTER, C, A, 0, 0, 1), 1));
+        for (long nonce = 2; nonce <= 5; nonce++) {
             leader.receive(new ReadIndexRequest(new Envelope(TestServer.CLUSTER, B, A, 0, 0, nonce), 1));
         }
 
-        leader.live(Duration.ofMillis(100), C).stream()
-                .filter(ReadIndexResponse.class::isInstance)
-                .forEach(response -> assertThat(response.envelope().nonce()).isIn(1L, 5L));
+        assertThat(leader.runUntilIdle(B, C))
+                .allMatch(ReadIndexResponse.class::isInstance)
+                .extracting(response -> response.envelope().nonce())
+                .containsExactly(1L, 5L);
+        assertThat(leader.results).containsExactly(new Ready.ReadConfirmed(7, 1), new Ready.ReadConfirmed(8, 1));
     }
 
     @Test

@@ -104,4 +104,12 @@ class RecoveryTest {
 
         assertThat(campaign(server, List.of(B), List.of(B))).isEqualTo(Status.RoleName.LEADER);
     }
+
+    @Test
+    void a_log_that_was_never_recovered_needs_only_a_majority() {
+        TestServer server = TestServer.of(3, 9, NodeId.NONE, 1, 1);
+        server.raft.recovered(SKIPPED);
+
+        assertThat(campaign(server, List.of(B), List.of(B))).isEqualTo(Status.RoleName.LEADER);
+    }
 }

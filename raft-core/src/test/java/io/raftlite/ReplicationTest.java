@@ -213,6 +213,21 @@ class ReplicationTest {
     }
 
     @Test
+    void an_acknowledgement_frees_its_bytes_in_the_window() {
+        TestServer leader =
+                TestServer.leader(TestServer.settings().maxInflightBytes(1_000).build(), 2);
+        for (int i = 0; i < 3; i++) {
+            leader.propose(i + 1, "c".repeat(600));
+        }
+        List<AppendRequest> window = leader.sent(AppendRequest.class);
+        assertThat(window).hasSize(2);
+
+        leader.accept(window.get(0));
+
+        assertThat(leader.sent(AppendRequest.class)).hasSize(1);
+    }
+
+    @Test
     void proposals_beyond_the_cap_are_refused_but_a_single_larger_batch_passes() {
         RaftConfig config =
                 RaftConfig.builder(A, TestServer.CLUSTER).maxPendingBytes(50).build();
@@ -278,6 +293,22 @@ class ReplicationTest {
         assertThat(leader.results.subList(1, 3))
                 .containsExactlyInAnyOrder(
                         new Ready.Committed(1, 1, new EntryId(2, 1)), new Ready.Committed(3, 1, new EntryId(4, 1)));
+    }
+
+    @Test
+    void the_end_of_a_request_does_not_touch_its_neighbours() {
+        TestServer leader = TestServer.leader(3);
+        leader.propose(1, "a", "b");
+        leader.propose(3, "c", "d");
+
+        leader.raft.expire(3);
+        leader.raft.expire(5);
+        leader.runUntilIdle(B, C);
+
+        assertThat(leader.failure(3)).isInstanceOf(RaftException.OutcomeUnknown.class);
+        assertThat(leader.results)
+                .hasSize(3)
+                .contains(new Ready.Committed(1, 2, new EntryId(2, 1)), new Ready.Committed(4, 1, new EntryId(5, 1)));
     }
 
     @Test

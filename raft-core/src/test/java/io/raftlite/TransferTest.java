@@ -60,6 +60,21 @@ class TransferTest {
     }
 
     @Test
+    void without_a_wish_a_silent_voter_does_not_take_over_although_it_has_the_best_log() {
+        TestServer leader = leader(3);
+        leader.propose(1, "x");
+        leader.runUntilIdle(C);
+        for (int round = 0; round < 6; round++) {
+            leader.advance(leader.config.heartbeat());
+            leader.respondToHeartbeats(leader.sent(), B);
+        }
+
+        transfer(leader, 2, NodeId.NONE);
+
+        assertThat(leader.status().transferTarget()).isEqualTo(B);
+    }
+
+    @Test
     void proposals_and_changes_meanwhile_are_refused_with_the_target_as_hint() {
         TestServer leader = leader(3);
         transfer(leader, 1, B);
@@ -226,6 +241,18 @@ class TransferTest {
             assertThat(((VoteRequest) message).transfer()).isTrue();
             assertThat(message.term()).isEqualTo(2);
         });
+    }
+
+    @Test
+    void a_target_that_has_begun_its_own_pre_vote_takes_the_order() {
+        TestServer target = TestServer.of(3, 1, NodeId.NONE, 1);
+        target.raft.campaign();
+        target.sent();
+
+        target.receive(new TimeoutNow(target.from(B), 1));
+        target.persistAll();
+
+        assertThat(target.sent(VoteRequest.class)).hasSize(2).allMatch(VoteRequest::transfer);
     }
 
     @Test

@@ -41,6 +41,17 @@ class RecentKeysTest {
     }
 
     @Test
+    void later_keys_do_not_keep_an_old_one() {
+        for (int second = 0; second * 1_000L <= RecentKeys.LONGEST_MILLIS + 1_000; second++) {
+            recent.expire(second * 1_000L);
+            recent.add(key(second), second * 1_000L);
+        }
+
+        assertThat(recent.has(key(0))).isFalse();
+        assertThat(recent.has(key(16))).isTrue();
+    }
+
+    @Test
     void a_copy_does_not_change_with_the_original() {
         addMany();
 

@@ -375,6 +375,33 @@ class SessionsTest {
     }
 
     @Test
+    void keys_are_read_back_wherever_the_oldest_lies_in_their_table() throws IOException {
+        for (int key = 0; key < 40; key++) {
+            long nowMillis = key * Sessions.IDLE_MILLIS / 5;
+            sessions.expire(nowMillis);
+            sessions.store(new Origin.Keyed("k" + key), new EntryId(key + 1, 1), nowMillis, bytes("r" + key));
+
+            Sessions read = read(written(sessions));
+
+            for (int earlier = 0; earlier <= key; earlier++) {
+                assertThat(view(read.find(new Origin.Keyed("k" + earlier))))
+                        .isEqualTo(
+                                earlier < key - 5 ? Optional.empty() : Optional.of(kept(earlier + 1, "r" + earlier)));
+            }
+        }
+    }
+
+    @Test
+    void a_full_session_is_read_back() throws IOException {
+        sessions.register(5, 0);
+        for (int sequence = 1; sequence <= Sessions.MAX_RESULTS; sequence++) {
+            keep(command(5, sequence, 0), 5 + sequence, "a");
+        }
+
+        assertThat(written(read(written(sessions)))).isEqualTo(written(sessions));
+    }
+
+    @Test
     void sessions_that_were_read_back_expire_like_the_original() throws IOException {
         fill(sessions);
         Sessions read = read(written(sessions));
