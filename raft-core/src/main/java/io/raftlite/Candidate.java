@@ -17,7 +17,8 @@ import java.util.TreeSet;
  * a new candidacy.
  *
  * <p>That wait may be many seconds long, and only slow voters justify it. So after each election timeout of it, the candidate
- * repeats the requests that have no response, or gives up if too many have refused. A voter takes a repetition as a duplicate.
+ * repeats the requests that have no response, or gives up if too many have refused. A voter that has granted its vote grants it
+ * again.
  */
 final class Candidate extends Role {
     /** The incarnation of each server that has granted its vote. */
@@ -145,11 +146,13 @@ final class Candidate extends Role {
         if (now < repeatNanos) {
             return;
         }
-        boolean isWilling = transfer || server.eligibility().mayCampaign(now);
-        if (isWilling && now < deadlineNanos && server.recovery().isElectedBy(this::mayGrant)) {
+        boolean mayCampaign = server.eligibility().mayCampaign(now);
+        if ((transfer || mayCampaign)
+                && now < deadlineNanos
+                && server.recovery().isElectedBy(this::mayGrant)) {
             requestVotes();
             repeatAt(now + server.electionTimeoutNanos());
-        } else if (server.eligibility().mayCampaign(now)) {
+        } else if (mayCampaign) {
             server.becomePreCandidate(
                     "no majority of votes in term " + server.term() + ", only from " + granted.keySet());
         } else {

@@ -119,7 +119,7 @@ final class Voting {
         if (!votedFor.isNone() && !isRepeated) {
             refuse(request, "voted for " + votedFor);
         } else if (!server.eligibility().mayVoteFor(request.envelope(), request.lastLog())) {
-            refuse(request, "it would found another log, or counts on an earlier member with our id");
+            refuse(request, "it would bootstrap another log, or counts on an earlier member with our id");
         } else if (!request.lastLog().isAtLeastAsUpToDateAs(ours)) {
             refuse(request, "its log ends at " + request.lastLog() + ", ours at " + ours);
         } else if (server.knownCommit().isBeyond(request.lastLog().index())) {
