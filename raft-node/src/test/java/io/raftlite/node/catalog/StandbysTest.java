@@ -1,18 +1,16 @@
 package io.raftlite.node.catalog;
 
+import static io.raftlite.node.catalog.Fixtures.members;
+import static io.raftlite.node.catalog.Fixtures.register;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange.Add;
 import io.raftlite.ConfigurationChange.Remove;
-import io.raftlite.Member;
 import io.raftlite.NodeId;
-import io.raftlite.node.catalog.CatalogCommand.Register;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** In a list of members, a capital is a voter and a small letter a learner. The node S has registered as a standby. */
@@ -24,19 +22,6 @@ class StandbysTest {
     StandbysTest() {
         state.nodes().put("S", register("S").asStandby());
         state.nodes().put("L", register("L"));
-    }
-
-    private static Register register(String node) {
-        return new Register(node, node, new TreeSet<>(List.of("store")));
-    }
-
-    private static Configuration members(String letters) {
-        return Configuration.ofMembers(letters.chars()
-                .mapToObj(letter -> Member.of(
-                        NodeId.of(Character.toString(Character.toUpperCase(letter))),
-                        "http://" + Character.toString(Character.toLowerCase(letter)) + ":1",
-                        Character.isUpperCase(letter) ? Member.Kind.VOTER : Member.Kind.LEARNER))
-                .toList());
     }
 
     private GroupEntry group(String kind, String letters) {
