@@ -157,6 +157,16 @@ class RecoveryPlannerTest {
         assertThat(summary(plan("ABD"))).isEqualTo("LOST from= members= outdated=C");
     }
 
+    /** The catalog records no incarnations, so the log decides unless the catalog knows a later change. */
+    @Test
+    void an_earlier_disk_of_a_member_gets_no_vote_although_the_catalog_lists_its_node() {
+        new Disk("C", "ABCD").with(own -> own.configurationIndex = 7).endsAt(9);
+        new Disk("D", "ABCD").with(own -> own.incarnation = 1).endsAt(4);
+        list("id", "ABCD", 7);
+
+        assertThat(summary(plan("AB"))).isEqualTo("RECOVERED from=C members=C outdated=D");
+    }
+
     @Test
     void an_empty_fixed_group_does_not_join_the_run_time_group_with_its_name() {
         new Disk("C", "ABC").endsAt(5);
@@ -216,6 +226,23 @@ class RecoveryPlannerTest {
         new Disk("D", "ABCDE").with(own -> own.logId = 3).endsAt(20);
 
         assertThat(plan("ABE").outcome()).isEqualTo(Outcome.BLOCKED);
+    }
+
+    @Test
+    void nothing_is_chosen_between_a_recovered_cluster_and_an_old_majority_and_both_are_named() {
+        new Disk("C", "")
+                .with(own -> {
+                    own.cluster = "recovered";
+                    own.members = configuration("C", 1);
+                })
+                .endsAt(9);
+        new Disk("D", "CDE").endsAt(9);
+        new Disk("E", "CDE").endsAt(7);
+
+        GroupDecision decision = plan("A");
+
+        assertThat(decision.outcome()).isEqualTo(Outcome.BLOCKED);
+        assertThat(decision.note()).contains("[C] have applied an earlier recovery", "[D, E] continue the old cluster");
     }
 
     @Test
