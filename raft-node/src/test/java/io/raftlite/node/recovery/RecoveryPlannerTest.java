@@ -413,6 +413,43 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void a_node_whose_copy_is_left_out_becomes_no_spare_unless_that_copy_is_empty() {
+        register("CDE", "ABCDE");
+        new Disk("C", "ABC").with(own -> own.configurationIndex = 7).endsAt(9);
+        new Disk("D", "ABD").endsAt(5);
+        new Disk("E", "").endsAt(0);
+        list("id", "ABC", 7);
+
+        assertThat(spares(plan("AB"))).containsExactly("E");
+    }
+
+    @Test
+    void a_standby_becomes_a_spare_only_if_the_catalog_has_lost_its_majority() {
+        register("BCDE", "ABCDe");
+        nodes("BCD").forEach(node -> new Disk(node, "ABCD").endsAt(9));
+        list("id", "ABCD", 2);
+        assertThat(spares(plan("A"))).as("an ordinary learner").containsExactly("E");
+
+        catalog.nodes().put("E", catalog.nodes().get("E").asStandby());
+        assertThat(spares(plan("A"))).isEmpty();
+        assertThat(spares(plan("AB"))).containsExactly("E");
+    }
+
+    /** Gives these nodes the kind of the group, and a copy of the catalog with these members. */
+    private void register(String nodes, String members) {
+        for (String node : nodes(nodes)) {
+            new Disk(node, members).with(own -> own.group = Catalog.NAME).endsAt(9);
+            catalog.nodes().put(node, new CatalogCommand.Register(node, node, new TreeSet<>(Set.of("store"))));
+        }
+    }
+
+    private static List<String> spares(GroupDecision decision) {
+        return decision.order().spares().stream()
+                .map(spare -> spare.id().value())
+                .toList();
+    }
+
+    @Test
     void a_new_disk_with_the_id_of_a_lost_member_is_not_removed() {
         new Disk("B", "ABC").endsAt(9);
         new Disk("C", "ABC").endsAt(9);
