@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * An in-memory directory that knows for every block what is written and what is fsynced. A crash keeps any mixture of
@@ -49,6 +50,7 @@ final class FaultyDisk implements Disk {
     private TreeMap<String, Node> syncedNames = new TreeMap<>();
     private long operations;
     private long reservations;
+    private final AtomicInteger openFiles = new AtomicInteger();
     private long crashAt = Long.MAX_VALUE;
     private long failAt = Long.MAX_VALUE;
     private long failOnceAt = Long.MAX_VALUE;
@@ -63,6 +65,11 @@ final class FaultyDisk implements Disk {
     /** Returns how many files were reserved. */
     long reservations() {
         return reservations;
+    }
+
+    /** Returns how many handles were opened and not closed. */
+    int openFiles() {
+        return openFiles.get();
     }
 
     void crashAt(long operation) {
@@ -245,9 +252,11 @@ final class FaultyDisk implements Disk {
 
     private final class OpenFile implements File {
         private final Node node;
+        private boolean isClosed;
 
         private OpenFile(Node node) {
             this.node = node;
+            openFiles.incrementAndGet();
         }
 
         @Override
@@ -315,6 +324,11 @@ final class FaultyDisk implements Disk {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                openFiles.decrementAndGet();
+            }
+        }
     }
 }
