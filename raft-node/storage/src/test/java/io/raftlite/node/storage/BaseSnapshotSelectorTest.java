@@ -9,6 +9,7 @@ import io.raftlite.NodeId;
 import io.raftlite.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,20 @@ class BaseSnapshotSelectorTest {
     }
 
     @Test
+    void a_damaged_snapshot_is_skipped_with_a_warning_that_names_its_file() throws IOException {
+        snapshot(60, 1);
+        damage(60);
+        List<String> warnings = new ArrayList<>();
+
+        new BaseSnapshotSelector(disk, log(1, 90), Optional.empty(), INITIAL).choose(warnings::add);
+
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("skips a damaged snapshot", SnapshotFormat.fileName(new EntryId(60, 1)));
+    }
+
+    @Test
     void a_damaged_snapshot_is_skipped_if_the_log_is_whole() throws IOException {
         snapshot(60, 1);
         damage(60);
@@ -102,6 +117,16 @@ class BaseSnapshotSelectorTest {
         assertThatThrownBy(() -> choice.choose(warning -> {}))
                 .hasMessageContaining("the log begins at index 121")
                 .hasMessageContaining(SnapshotFormat.fileName(new EntryId(120, 1)));
+    }
+
+    @Test
+    void a_snapshot_of_another_term_does_not_replace_the_installed_one() throws IOException {
+        snapshot(120, 2);
+        EntryIndex index = log(41, 90);
+        index.install(10_000, 120);
+        BaseSnapshotSelector choice = new BaseSnapshotSelector(disk, index, Optional.of(meta(120, 1)), INITIAL);
+
+        assertThatThrownBy(() -> choice.choose(warning -> {})).hasMessageContaining("no intact snapshot reaches");
     }
 
     @Test
