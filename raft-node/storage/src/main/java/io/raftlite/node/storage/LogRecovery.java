@@ -234,8 +234,14 @@ final class LogRecovery {
 
     private void open(String name) throws IOException {
         Disk.File file = disk.open(name);
-        SegmentHeader header = SegmentHeader.read(name, file);
-        segments.add(new Segment(header, file, file.sizeBytes()));
+        SegmentHeader header;
+        try {
+            header = SegmentHeader.read(name, file);
+            segments.add(new Segment(header, file, file.sizeBytes()));
+        } catch (IOException | RuntimeException failure) {
+            file.close();
+            throw failure;
+        }
         if (!name.equals(SegmentHeader.fileName(header.number())) || header.logId() != identity.incarnation()) {
             throw new DamagedDataException(name + " belongs to another log: it was copied or renamed" + UNCHANGED);
         }

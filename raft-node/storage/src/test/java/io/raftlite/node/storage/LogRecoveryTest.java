@@ -147,6 +147,17 @@ class LogRecoveryTest {
     }
 
     @Test
+    void a_log_with_a_damaged_header_leaves_no_file_open() throws IOException {
+        writeInSmallSegments(20);
+        disk.contents(SegmentHeader.fileName(2))[0] ^= 1;
+        int before = disk.openFiles();
+
+        assertThatThrownBy(() -> recover(512)).isInstanceOf(DamagedDataException.class);
+
+        assertThat(disk.openFiles()).isEqualTo(before);
+    }
+
+    @Test
     void a_format_of_the_future_is_refused() throws IOException {
         writeRecords(1, true);
         disk.contents(FIRST)[11] = 2;
