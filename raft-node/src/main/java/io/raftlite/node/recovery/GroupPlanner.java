@@ -245,7 +245,12 @@ final class GroupPlanner {
         return new GroupDecision(Outcome.RECOVERED, order, Optional.of(source), members, former, outdated, "");
     }
 
-    /** Returns whether the catalog knows a change of members that a copy lacks. A pending copy has dropped its configurations. */
+    /**
+     * Returns whether the catalog knows a change of members that a copy lacks. A pending copy has dropped its configurations.
+     *
+     * <p>The catalog records no terms. So a deposed leader with an uncommitted configuration of a higher index looks like a member
+     * that was added again. Both count as current: giving up such a member would lose writes that it has.
+     */
     private static boolean isAfter(GroupEntry.Membership listed, Copy copy) {
         if (copy.isPending()) {
             return listed.index() > copy.last().index() || isLeftBehind(copy, listed);
