@@ -7,38 +7,43 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
-/** A class data sharing (CDS) archive of a program's classes, which saves a third of the CPU time of each start. */
-enum ClassDataArchive {
-    NODE,
-    CLIENT;
+/** The class data sharing (CDS) archives of the jars of one checkout. An archive saves a third of the CPU time of each start. */
+final class ClassDataArchive {
+    private static final Set<Path> archivedCheckouts = new HashSet<>();
 
-    private static final Path FOLDER = Jars.root().resolve("raft-tests/target");
+    private ClassDataArchive() {}
 
-    private static boolean areMade;
-
-    /** Returns the JVM options that use the archive. The first test that needs one creates both, and the others wait. */
-    List<String> options() {
-        requireMade();
-        return List.of("-XX:SharedArchiveFile=" + file(), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
+    /**
+     * Returns the JVM options that use the archive of a node's or a client's jar. The first test that needs one creates both, and the
+     * others wait.
+     */
+    static List<String> options(Path jar) {
+        // The jar is in CHECKOUT/MODULE/target.
+        requireMade(jar.resolveSibling("../..").normalize());
+        return List.of("-XX:SharedArchiveFile=" + archive(jar), "-Xlog:cds=off", "-Xlog:cds+dynamic=off");
     }
 
-    private Path file() {
-        return FOLDER.resolve(this + "-" + Runtime.version() + ".jsa");
+    private static Path archive(Path jar) {
+        return jar.resolveSibling(jar.getFileName() + "-" + Runtime.version() + ".jsa");
     }
 
-    private static synchronized void requireMade() {
-        if (areMade) {
+    private static synchronized void requireMade(Path checkout) {
+        if (archivedCheckouts.contains(checkout)) {
             return;
         }
-        try (FileChannel lock =
-                FileChannel.open(FOLDER.resolve("archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        Path node = checkout.resolve(Jars.NODE);
+        Path client = checkout.resolve(Jars.CLIENT);
+        try (FileChannel lock = FileChannel.open(
+                node.resolveSibling("archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            if (!NODE.isNewerThan(Jars.nodeJar()) || !CLIENT.isNewerThan(Jars.clientJar())) {
-                make(Files.createTempDirectory(FOLDER, "archive"));
+            if (!isCurrent(node) || !isCurrent(client)) {
+                make(node, client, Files.createTempDirectory(node.getParent(), "archive"));
             }
-            areMade = true;
+            archivedCheckouts.add(checkout);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (InterruptedException interrupted) {
@@ -46,30 +51,35 @@ enum ClassDataArchive {
         }
     }
 
-    private boolean isNewerThan(Path jar) throws IOException {
-        return Files.exists(file()) && Files.getLastModifiedTime(file()).compareTo(Files.getLastModifiedTime(jar)) > 0;
+    private static boolean isCurrent(Path jar) throws IOException {
+        return Files.exists(archive(jar))
+                && Files.getLastModifiedTime(archive(jar)).compareTo(Files.getLastModifiedTime(jar)) > 0;
     }
 
-    /** Archives a member that has a peer, because its connections load many classes, and a client that has written. */
-    private static void make(Path directory) throws IOException, InterruptedException {
+    /** Archives a member that has a peer, because its connections load many classes, and the command that loads the most. */
+    private static void make(Path node, Path client, Path directory) throws IOException, InterruptedException {
         String dump = "-XX:ArchiveClassesAtExit=";
         try (RealCluster cluster = new RealCluster(directory, 2)) {
             cluster.withoutArchive();
-            cluster.runOn("A", new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + NODE)));
+            cluster.names().forEach(name -> cluster.version(name, () -> node));
+            cluster.runOn(
+                    "A",
+                    new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + node.getFileName())));
             cluster.startAll();
             cluster.awaitLeader();
-            String jar = Jars.clientJar().toString();
-            List<String> write = Jars.quickJava(dump + CLIENT, "-jar", jar, "-e", cluster.urls(), "SET x=1");
-            try (RunningProcess client = RunningProcess.start(directory, write)) {
-                client.awaitExit(RunningProcess.LIMIT);
+            cluster.submit("A", "SET x=1");
+            List<String> doctor = Jars.quickJava(
+                    dump + client.getFileName(), "-jar", client.toString(), "-e", cluster.urls(), "doctor");
+            try (RunningProcess command = RunningProcess.start(directory, doctor)) {
+                command.awaitExit(RunningProcess.LIMIT);
             }
             cluster.process("A").terminate();
         }
-        for (ClassDataArchive archive : values()) {
+        for (Path jar : List.of(node, client)) {
             // A JVM that cannot write an archive starts without one.
-            Path made = directory.resolve(archive.name());
+            Path made = directory.resolve(jar.getFileName());
             if (Files.exists(made)) {
-                Files.move(made, archive.file(), StandardCopyOption.REPLACE_EXISTING);
+                Files.move(made, archive(jar), StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }

@@ -28,8 +28,7 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
 
     private static EarlierVersion build(Path folder) throws InterruptedException, IOException {
         Path root = Jars.root();
-        EarlierVersion built = new EarlierVersion(
-                folder.resolve("raft-node/target/raft-node.jar"), folder.resolve("raft-client/target/raft-client.jar"));
+        EarlierVersion built = new EarlierVersion(folder.resolve(Jars.NODE), folder.resolve(Jars.CLIENT));
         if (Files.exists(built.nodeJar) && Files.exists(built.clientJar)) {
             return built;
         }

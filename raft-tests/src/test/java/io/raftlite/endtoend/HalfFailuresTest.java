@@ -174,7 +174,7 @@ class HalfFailuresTest {
                     Jars.nodeJar() + File.pathSeparator + JavaPrograms.classPath(),
                     FaultyNode.class.getName(),
                     String.valueOf(hasGroups));
-            command.addAll(1, ClassDataArchive.NODE.options());
+            command.addAll(1, ClassDataArchive.options(Jars.nodeJar()));
             command.addAll(own.arguments(name));
             return RunningProcess.start(own.directory(), command);
         }

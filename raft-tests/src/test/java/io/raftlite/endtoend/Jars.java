@@ -13,6 +13,11 @@ public final class Jars {
 
     static final String HEAP = "-Xmx256m";
 
+    /** The paths of the jars in a checkout. */
+    static final String NODE = "raft-node/target/raft-node.jar";
+
+    static final String CLIENT = "raft-client/target/raft-client.jar";
+
     private Jars() {}
 
     static Path root() {
@@ -41,25 +46,30 @@ public final class Jars {
     }
 
     static Path nodeJar() {
-        return built("raft-node/target/raft-node.jar");
+        return built(NODE);
     }
 
     /** Returns the command that starts the JVM of a node. It has the default collector: a node's limits depend on it. */
-    static List<String> nodeJava() {
+    static List<String> nodeJava(Path jar) {
         List<String> command = new ArrayList<>(List.of(java(), C1_ONLY, HEAP));
-        command.addAll(ClassDataArchive.NODE.options());
+        command.addAll(ClassDataArchive.options(jar));
         return command;
     }
 
     /** Returns the command that starts the node's jar as quickly as possible, without its arguments. */
     static List<String> nodeCommand() {
-        List<String> command = nodeJava();
-        command.addAll(List.of("-jar", nodeJar().toString()));
+        return nodeCommand(nodeJar());
+    }
+
+    /** Like {@link #nodeCommand()}, for the jar of any release. */
+    static List<String> nodeCommand(Path jar) {
+        List<String> command = nodeJava(jar);
+        command.addAll(List.of("-jar", jar.toString()));
         return command;
     }
 
     static Path clientJar() {
-        return built("raft-client/target/raft-client.jar");
+        return built(CLIENT);
     }
 
     private static Path built(String jar) {
@@ -72,8 +82,13 @@ public final class Jars {
 
     /** Returns the command that starts the client's jar as quickly as possible, without its arguments. */
     static List<String> clientCommand() {
-        List<String> command = quickJava("-jar", clientJar().toString());
-        command.addAll(1, ClassDataArchive.CLIENT.options());
+        return clientCommand(clientJar());
+    }
+
+    /** Like {@link #clientCommand()}, for the jar of any release. */
+    static List<String> clientCommand(Path jar) {
+        List<String> command = quickJava("-jar", jar.toString());
+        command.addAll(1, ClassDataArchive.options(jar));
         return command;
     }
 }

@@ -111,7 +111,7 @@ final class JavaPrograms {
                 // A native library is unpacked in the temporary directory, and stays there if its process is killed.
                 "-Djava.io.tmpdir=" + directory,
                 name);
-        command.addAll(1, ClassDataArchive.NODE.options());
+        command.addAll(1, ClassDataArchive.options(Jars.nodeJar()));
         command.addAll(List.of(arguments));
         return command;
     }

@@ -3,6 +3,7 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.ports.FreePorts;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,8 +147,8 @@ class MixedGroupsTest {
         private final List<String> base;
 
         Client(Path jar, String node) {
-            this.base = List.of(
-                    Jars.java(), Jars.C1_ONLY, "-jar", jar.toString(), "--timeout=50s", "-e", cluster.url(node));
+            this.base = Jars.clientCommand(jar);
+            base.addAll(List.of("--timeout=50s", "-e", cluster.url(node)));
         }
 
         /** Runs a command that must succeed, and returns what it prints. */
@@ -165,7 +167,11 @@ class MixedGroupsTest {
     @Test
     void fixed_groups_are_upgraded_node_by_node_and_go_back_after_crashes() throws Exception {
         Path earlier = EarlierVersion.build().nodeJar();
-        Files.writeString(directory.resolve("Shop.java"), PROGRAM);
+        // The program is compiled once, against the earlier release: the later one must run it unchanged.
+        String source = JavaPrograms.save(PROGRAM, directory).toString();
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", earlier.toString(), source))
+                .isZero();
         for (int node = 0; node < urls.size(); node++) {
             start(node, earlier);
         }
@@ -181,8 +187,8 @@ class MixedGroupsTest {
     }
 
     private void start(int node, Path jar) {
-        List<String> command = new ArrayList<>(
-                List.of(Jars.java(), "-XX:TieredStopAtLevel=1", "-cp", jar.toString(), "Shop.java", "" + node));
+        List<String> command = Jars.nodeJava(jar);
+        command.addAll(List.of("-cp", jar + File.pathSeparator + directory, "Shop", "" + node));
         command.addAll(urls);
         command.add("" + GROUPS);
         nodes.put(node, RunningProcess.start(directory, command));

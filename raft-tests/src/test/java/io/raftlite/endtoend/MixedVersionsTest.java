@@ -11,7 +11,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -142,13 +141,8 @@ class MixedVersionsTest {
         NodeConfig config = NodeConfig.builder("shop", "A", Map.of("A", address))
                 .data(directory.resolve("groups"))
                 .build();
-        List<String> join = List.of(
-                Jars.java(),
-                "-jar",
-                earlier.nodeJar().toString(),
-                "--id=D",
-                "--port=" + ports.get(1),
-                "--join=" + address);
+        List<String> join = Jars.nodeCommand(earlier.nodeJar());
+        join.addAll(List.of("--id=D", "--port=" + ports.get(1), "--join=" + address));
         try (RaftGroups node = RaftGroups.start(config);
                 RunningProcess joining = RunningProcess.start(directory, join)) {
             node.store("orders");
@@ -239,9 +233,9 @@ class MixedVersionsTest {
 
     private void tryCommandLines(String via) throws Exception {
         for (Path jar : List.of(Jars.clientJar(), earlier.clientJar())) {
-            List<String> base = List.of(Jars.java(), "-jar", jar.toString(), "-e", cluster.url(via));
             for (List<String> words : List.of(List.of("SET by=client"), List.of("get", "by"), List.of("status"))) {
-                List<String> command = new ArrayList<>(base);
+                List<String> command = Jars.clientCommand(jar);
+                command.addAll(List.of("-e", cluster.url(via)));
                 command.addAll(words);
                 try (RunningProcess client = RunningProcess.start(directory, command)) {
                     assertThat(client.awaitExit(Duration.ofSeconds(30)))

@@ -45,9 +45,9 @@ class ReadmeTest {
         }
         assertThat(command.remove(0)).isEqualTo("java");
         boolean isNode = line.starts("raft-node.jar") || line.starts(COUNTER);
-        command.addAll(0, isNode ? Jars.nodeJava() : Jars.quickJava());
+        command.addAll(0, isNode ? Jars.nodeJava(Jars.nodeJar()) : Jars.quickJava());
         if (line.starts("raft-client.jar")) {
-            command.addAll(1, ClassDataArchive.CLIENT.options());
+            command.addAll(1, ClassDataArchive.options(Jars.clientJar()));
             // A busy machine may need more than the default timeout.
             command.add(command.indexOf("-jar") + 2, "--timeout=50s");
         }

@@ -208,14 +208,10 @@ public final class RealCluster implements AutoCloseable {
     private List<String> command(String name) {
         List<String> command = new ArrayList<>(host(name).commandPrefix());
         Path jar = versions.getOrDefault(name, Jars::nodeJar).get();
-        if (!jar.equals(Jars.nodeJar())) {
-            command.addAll(Jars.quickJava(Jars.HEAP, "-jar", jar.toString()));
-        } else {
-            command.addAll(
-                    usesArchive
-                            ? Jars.nodeCommand()
-                            : List.of(Jars.java(), Jars.C1_ONLY, Jars.HEAP, "-jar", jar.toString()));
-        }
+        command.addAll(
+                usesArchive
+                        ? Jars.nodeCommand(jar)
+                        : List.of(Jars.java(), Jars.C1_ONLY, Jars.HEAP, "-jar", jar.toString()));
         command.replaceAll(option -> option.equals(Jars.HEAP) ? heap : option);
         command.addAll(List.of("--id", name, "--port", String.valueOf(ports.get(name))));
         String peers = names().stream()
