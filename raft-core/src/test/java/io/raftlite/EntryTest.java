@@ -137,4 +137,15 @@ class EntryTest {
                 .hasMessage("index 9007199254740992 is not in 0..9007199254740991");
         assertThatThrownBy(() -> new EntryId(1, -1)).hasMessageContaining("term -1");
     }
+
+    @Test
+    void an_append_does_not_change_with_the_list_that_it_was_made_of() {
+        List<Entry> entries = TestServer.entries(1, 1, 1);
+        Envelope envelope = new Envelope(TestServer.CLUSTER, TestServer.A, TestServer.B, 0, 0, 1);
+        Message.AppendRequest append = new Message.AppendRequest(envelope, 1, EntryId.ZERO, entries, 0, 0);
+
+        entries.clear();
+
+        assertThat(append.entries()).isEqualTo(TestServer.entries(1, 1, 1));
+    }
 }

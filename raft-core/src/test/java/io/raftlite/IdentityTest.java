@@ -1,5 +1,6 @@
 package io.raftlite;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.raftlite.TestServer.A;
 import static io.raftlite.TestServer.B;
 import static io.raftlite.TestServer.C;
@@ -39,6 +40,12 @@ class IdentityTest {
 
         assertThat(server.status().term()).isEqualTo(1);
         assertThat(server.sent()).isEmpty();
+    }
+
+    @Test
+    void an_id_has_up_to_255_characters() {
+        assertThat(NodeId.of("x".repeat(255)).value()).hasSize(255);
+        assertThatThrownBy(() -> NodeId.of("x".repeat(256))).hasMessageContaining("at most 255");
     }
 
     @Test

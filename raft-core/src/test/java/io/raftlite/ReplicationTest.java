@@ -237,8 +237,8 @@ class ReplicationTest {
         leader.propose(2, "b");
 
         assertThat(leader.status().lastIndex()).isEqualTo(2);
-        assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
-                .isInstanceOf(RaftException.Overloaded.class));
+        assertThat(leader.results).hasSize(1);
+        assertThat(leader.failure(2)).isInstanceOf(RaftException.Overloaded.class);
     }
 
     @Test

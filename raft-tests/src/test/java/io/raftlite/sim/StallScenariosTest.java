@@ -216,6 +216,21 @@ class StallScenariosTest {
         assertThat(cluster.awaitLeader()).isNotIn(first, second);
     }
 
+    @Test
+    void a_second_handover_goes_back_if_no_other_voter_is_left() {
+        first.slowMachine(Duration.ofSeconds(7).toNanos());
+        submitAndRun(first, 6);
+        first.slowMachine(0);
+        SimServer second = cluster.awaitLeader();
+        cluster.othersThan(first.id()).stream().filter(id -> !id.equals(second.id())).forEach(id -> cluster.server(id).crash());
+        cluster.run(Duration.ofSeconds(10));
+
+        second.slowMachine(HOUR_NANOS);
+        submitAndRun(second, 6);
+
+        assertThat(cluster.awaitLeader()).isSameAs(first);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"A", "B", "C"})
     void a_voter_with_priority_0_hands_on_what_a_stalled_leader_has_given_it(String tieBreaker) {
