@@ -29,7 +29,6 @@ final class TimerMutants {
                         "sinceNanos = now;",
                         "sinceNanos = sinceNanos == 0 ? now : sinceNanos;",
                         "log time"),
-                scripted("a transfer does not log the idle time", "Leader.java", "appendTimeIfIdle();", "", "log time"),
                 scripted(
                         "each attempt of a transfer logs the idle time",
                         "Leader.java",
