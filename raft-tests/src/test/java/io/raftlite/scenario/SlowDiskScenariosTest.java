@@ -27,7 +27,7 @@ class SlowDiskScenariosTest {
             cluster.faults(slow(fsyncMillis));
             cluster.servers().forEach(SimServer::start);
 
-            SimServer leader = cluster.awaitLeader();
+            SimServer leader = awaitLastWinner(cluster);
             long term = leader.status().term();
             write(cluster, "served");
             cluster.run(millis(10_000));
@@ -68,6 +68,15 @@ class SlowDiskScenariosTest {
 
             assertThat(leader.isLeader()).as("it still leads, seed %s", seed).isFalse();
         }
+    }
+
+    /** After a split vote, a loser may begin the next term just before the last vote reaches the winner, and depose it. */
+    private static SimServer awaitLastWinner(Simulation cluster) {
+        cluster.awaitUntil("all servers follow one leader", () -> cluster.leader()
+                .filter(leader -> cluster.servers().stream()
+                        .allMatch(server -> server.status().leader().equals(leader.id())))
+                .isPresent());
+        return cluster.awaitLeader();
     }
 
     /** Returns a cluster whose requests have time to wait for a few slow fsyncs. */
