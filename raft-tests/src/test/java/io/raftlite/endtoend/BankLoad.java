@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -40,10 +41,17 @@ final class BankLoad implements AutoCloseable {
     private final List<Future<Long>> payers = new ArrayList<>();
     private final AtomicLongArray received = new AtomicLongArray(PAYEES);
     private final AtomicLong transfers = new AtomicLong();
+    private final Duration pause;
+    private volatile long goal;
     private volatile boolean isStopping;
 
     BankLoad(RaftClient client, long seed) {
+        this(client, seed, Duration.ZERO);
+    }
+
+    private BankLoad(RaftClient client, long seed, Duration pause) {
         this.bank = Banks.bank(client);
+        this.pause = pause;
         for (int payer = 0; payer < PAYERS; payer++) {
             bank.submit(new Deposit("payer" + payer, DEPOSIT)).join();
         }
@@ -53,6 +61,11 @@ final class BankLoad implements AutoCloseable {
             Random random = new Random(seed + payer);
             payers.add(threads.submit(() -> pay(account, hasKeys, random)));
         }
+    }
+
+    /** Returns a load that runs at full speed only during {@link #awaitTransfers}, and else leaves CPU time for starting nodes. */
+    static BankLoad paced(RaftClient client, long seed) {
+        return new BankLoad(client, seed, Duration.ofMillis(200));
     }
 
     private long pay(String account, boolean hasKeys, Random random) throws Exception {
@@ -68,7 +81,9 @@ final class BankLoad implements AutoCloseable {
             balance -= transfer.amount();
             assertThat(result).as("the result of %s", key).isEqualTo(balance);
             received.addAndGet(payee, transfer.amount());
-            transfers.incrementAndGet();
+            if (transfers.incrementAndGet() >= goal) {
+                LockSupport.parkNanos(pause.toNanos());
+            }
             if (count % TRANSFERS_PER_AUDIT == 0) {
                 assertThat(sum("")).as("the money in the bank").isEqualTo((long) PAYERS * DEPOSIT);
                 assertThat(sum(account)).as("the balance after %s", key).isEqualTo(balance);
@@ -95,7 +110,7 @@ final class BankLoad implements AutoCloseable {
 
     /** Waits until {@code count} more transfers have completed. */
     void awaitTransfers(int count) throws Exception {
-        long goal = transfers.get() + count;
+        goal = transfers.get() + count;
         await().atMost(RunningProcess.LIMIT)
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> transfers.get() >= goal || payers.stream().anyMatch(Future::isDone));

@@ -68,7 +68,7 @@ class StateOnDiskGuideTest {
     @ValueSource(strings = {SQLITE, ROCKSDB})
     void a_member_joins_and_the_tools_work(String machine) throws Exception {
         cluster.running(banks.node(machine)).startReady();
-        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
+        try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             cluster.join("D", "A");
             cluster.awaitReady("D");
@@ -97,7 +97,7 @@ class StateOnDiskGuideTest {
     @Test
     void the_last_member_is_recovered_with_its_database_and_another_joins_it() throws Exception {
         cluster.running(banks.node(SQLITE)).startReady();
-        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
+        try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             load.stopAndAudit();
         }
@@ -129,7 +129,7 @@ class StateOnDiskGuideTest {
         cluster.running(banks.node(IN_MEMORY)).startReady();
         bank.submit(new Deposit("ann", 0)).join();
         cluster.javaClient().admin().transfer("A");
-        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
+        try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             cluster.requireClient("backup", "old.raft");
             for (String id : List.of("C", "B", "A")) {
@@ -158,7 +158,7 @@ class StateOnDiskGuideTest {
         for (String id : List.of("A", "B")) {
             cluster.running(banks.node(SQLITE)).start(id);
         }
-        try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
+        try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(2_000);
             load.stopAndAudit();
         }
@@ -185,8 +185,8 @@ class StateOnDiskGuideTest {
         FOUNDERS.forEach(id -> cluster.running(banks.node(both)).start(id));
         RaftClient sqlite = cluster.javaClient().group("bank");
         RaftClient rocksdb = cluster.javaClient().group("rocksbank");
-        try (BankLoad first = new BankLoad(sqlite, 1);
-                BankLoad second = new BankLoad(rocksdb, 2)) {
+        try (BankLoad first = BankLoad.paced(sqlite, 1);
+                BankLoad second = BankLoad.paced(rocksdb, 2)) {
             first.awaitTransfers(100);
             cluster.process("C").kill();
             first.awaitTransfers(1_000);
