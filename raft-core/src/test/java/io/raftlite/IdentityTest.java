@@ -1,6 +1,5 @@
 package io.raftlite;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.raftlite.TestServer.A;
 import static io.raftlite.TestServer.B;
 import static io.raftlite.TestServer.C;
@@ -8,6 +7,7 @@ import static io.raftlite.TestServer.D;
 import static io.raftlite.TestServer.entry;
 import static io.raftlite.TestServer.settings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ConfigurationChange.Add;
 import io.raftlite.ConfigurationChange.Remove;

@@ -222,7 +222,9 @@ class StallScenariosTest {
         submitAndRun(first, 6);
         first.slowMachine(0);
         SimServer second = cluster.awaitLeader();
-        cluster.othersThan(first.id()).stream().filter(id -> !id.equals(second.id())).forEach(id -> cluster.server(id).crash());
+        cluster.othersThan(first.id()).stream()
+                .filter(id -> !id.equals(second.id()))
+                .forEach(id -> cluster.server(id).crash());
         cluster.run(Duration.ofSeconds(10));
 
         second.slowMachine(HOUR_NANOS);
