@@ -13,6 +13,7 @@ import io.raftlite.Message.Heartbeat;
 import io.raftlite.Message.HeartbeatResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Appending, committing, applying and reading, at one server. */
@@ -325,6 +326,62 @@ class ReplicationTest {
         assertThat(leader.results).singleElement().satisfies(result -> assertThat(((Ready.Failed) result).cause())
                 .isInstanceOf(RaftException.NodeStopped.class));
         assertThat(leader.raft.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void a_halted_server_fails_every_request_and_does_nothing_else() {
+        TestServer leader = TestServer.leader(3);
+        leader.propose(1, "a");
+        long write = leader.writes.get(leader.writes.size() - 1).sequence();
+        leader.raft.persistFailed(write, new java.io.IOException("no such device"));
+        leader.endIteration();
+        List<AppendRequest> appends = leader.sent(AppendRequest.class);
+        leader.writes.clear();
+
+        leader.raft.jump(2, 1_000_000, 0);
+        leader.change(3, new ConfigurationChange.Remove(C));
+        leader.raft.repair(4, new RepairStep(RepairStep.Kind.BAR, C, 0, true));
+        leader.raft.transferLeadership(5, B);
+        leader.persisted(write);
+        appends.forEach(leader::accept);
+        leader.raft.snapshotTaken(TestServer.snapshot(1, 1, A, B, C));
+        leader.raft.campaign();
+        leader.advance(Duration.ofSeconds(10));
+
+        assertThat(LongStream.rangeClosed(1, 5).mapToObj(leader::failure))
+                .hasOnlyElementsOfType(RaftException.NodeStopped.class);
+        assertThat(leader.sent()).isEmpty();
+        assertThat(leader.writes).isEmpty();
+        assertThat(leader.status().commitIndex()).isEqualTo(1);
+        assertThat(leader.status().snapshot()).isEqualTo(EntryId.ZERO);
+    }
+
+    @Test
+    void an_acknowledgement_beyond_the_log_commits_nothing() {
+        TestServer leader = TestServer.leader(3);
+        leader.propose(1, "a");
+        leader.persistAll();
+
+        leader.matched(B, 0, 3);
+
+        assertThat(leader.status().commitIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void a_follower_takes_nothing_from_a_second_leader_of_its_term() {
+        TestServer follower = TestServer.of(3, 1, NodeId.NONE, 1);
+        follower.receive(new Heartbeat(follower.from(B), 1, 0, 0));
+        follower.sent();
+
+        follower.receive(new AppendRequest(follower.from(C), 1, new EntryId(1, 1), TestServer.entries(2, 1), 2, 0));
+        follower.receive(new Message.InstallSnapshot(follower.from(C), 1, TestServer.snapshot(9, 1, A, B, C), 1, 0));
+        follower.receive(new Message.TimeoutNow(follower.from(C), 1));
+        follower.persistAll();
+
+        assertThat(follower.status().lastIndex()).isEqualTo(1);
+        assertThat(follower.status().leader()).isEqualTo(B);
+        assertThat(follower.fetches).isEmpty();
+        assertThat(follower.sent()).isEmpty();
     }
 
     @Test

@@ -48,6 +48,16 @@ class SnapshotInstallTest {
     }
 
     @Test
+    void an_own_snapshot_beyond_the_commit_index_drops_no_entry() {
+        TestServer follower = TestServer.of(3, 2, NodeId.NONE, 1, 1);
+
+        follower.raft.snapshotTaken(snapshot(2, 1, A, B, C));
+        follower.endIteration();
+
+        assertThat(follower.status().snapshot()).isEqualTo(EntryId.ZERO);
+    }
+
+    @Test
     void a_received_snapshot_becomes_the_base_of_the_log_in_one_record() {
         TestServer follower = received();
 

@@ -283,6 +283,18 @@ class SessionsTest {
     }
 
     @Test
+    void a_command_of_a_session_is_not_applied_again_when_its_large_result_has_gone() {
+        sessions.register(1, 0);
+        for (int sequence = 1; sequence <= 4; sequence++) {
+            keep(command(1, sequence, 0), 1 + sequence, "x".repeat(StoredResult.MAX_RESULT_BYTES));
+        }
+
+        sessions.expire(0);
+
+        assertThat(view(sessions.find(command(1, 1, 0), 0))).contains(indexOnly(2));
+    }
+
+    @Test
     void large_results_that_were_seen_free_memory_for_others() {
         String large = "x".repeat(StoredResult.MAX_RESULT_BYTES);
         sessions.register(1, 0);

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** What the node A does to match the catalog. In a list of members, a capital is a voter and a small letter a learner. */
@@ -314,6 +315,24 @@ class ReconcilePlannerTest {
 
         assertThat(stepsWith(copy("A").recovered())).isEmpty();
         assertThat(stepsWith(copy("A").recovered().stopped())).isEmpty();
+    }
+
+    @Test
+    void a_copy_is_an_unreported_member_only_by_a_later_change_of_its_group_that_will_last() {
+        GroupEntry listed = copy("BC").entry();
+        Predicate<FakeCopy> isUnreported = own -> ReconcilePlanner.isUnreportedMember(listed, own.local());
+
+        assertThat(List.of(
+                        copy("aBC").at(COMMIT_INDEX),
+                        copy("ABC").at(COMMIT_INDEX + 1),
+                        copy("A").recovered()))
+                .allMatch(isUnreported);
+        assertThat(List.of(
+                        copy("aBC").at(COMMIT_INDEX + 1),
+                        copy("ABC").at(9),
+                        copy("ABC").at(11).cluster("other"),
+                        copy("ABC").at(11).id("other")))
+                .noneMatch(isUnreported);
     }
 
     @Test

@@ -96,10 +96,14 @@ class RecoveryPlannerTest {
     }
 
     private void list(String id, String members, long index) {
+        list(id, members, index, "old", 0);
+    }
+
+    private void list(String id, String members, long index, String cluster, long recoveries) {
         SortedMap<String, String> addresses = new TreeMap<>();
         nodes(members).forEach(node -> addresses.put(node, "http://" + node + ":1"));
         GroupEntry.Membership listed =
-                new GroupEntry.Membership("old", 0, index, addresses, nodes(members), new TreeSet<>());
+                new GroupEntry.Membership(cluster, recoveries, index, addresses, nodes(members), new TreeSet<>());
         catalog.groups().put(GROUP, new GroupEntry(GROUP, id, "store", addresses, 1, listed, Optional.empty()));
     }
 
@@ -155,6 +159,51 @@ class RecoveryPlannerTest {
         list("id", "ABD", 7);
 
         assertThat(summary(plan("ABD"))).isEqualTo("LOST from= members= outdated=C");
+    }
+
+    @Test
+    void a_copy_that_an_earlier_recovery_has_left_out_is_not_revived_although_its_node_is_listed() {
+        new Disk("C", "ABC").with(own -> own.configurationIndex = 8).endsAt(9);
+        list("id", "CD", 3, "recovered", 1);
+
+        assertThat(summary(plan("ABD"))).isEqualTo("LOST from= members= outdated=C");
+    }
+
+    @Test
+    void a_pending_copy_is_not_revived_if_another_recovery_has_served_meanwhile() {
+        Disk disk = new Disk("C", "ABC");
+        disk.endsAt(9);
+        disk.after(plan("AB")).endsAt(9);
+        list("id", "CD", 3, "another", 1);
+
+        assertThat(summary(plan("ABD"))).isEqualTo("LOST from= members= outdated=C");
+    }
+
+    @Test
+    void a_recovered_copy_continues_although_the_catalog_knows_only_the_old_cluster() {
+        new Disk("C", "")
+                .with(own -> {
+                    own.cluster = "recovered";
+                    own.members = configuration("CD", 1);
+                })
+                .endsAt(9);
+        list("id", "ABD", 7);
+
+        assertThat(summary(plan("ABD"))).isEqualTo("RECOVERED from=C members=C outdated=");
+    }
+
+    @Test
+    void nothing_is_chosen_between_two_recovered_clusters() {
+        for (String node : nodes("CD")) {
+            new Disk(node, "")
+                    .with(own -> {
+                        own.cluster = "recovered at " + node;
+                        own.members = configuration(node, 1);
+                    })
+                    .endsAt(9);
+        }
+
+        assertThat(plan("AB").outcome()).isEqualTo(Outcome.BLOCKED);
     }
 
     /** The catalog records no incarnations, so the log decides unless the catalog knows a later change. */
