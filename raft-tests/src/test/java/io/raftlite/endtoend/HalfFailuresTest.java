@@ -3,7 +3,9 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Examination;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.TypedClient;
 import io.raftlite.endtoend.FaultyNode.Fault;
@@ -336,10 +338,20 @@ class HalfFailuresTest {
         void deleteTemporaryFiles() throws IOException {
             for (int i = 0; i < 18; i++) {
                 writeMegabytes(1);
+                // A node halts if several files in a row vanish while it begins one segment. A lagging one could meet
+                // that.
+                cluster.await("the writes at " + victim, this::hasVictimCaughtUp);
                 for (Path file : cluster.files(victim, ".tmp")) {
                     Files.deleteIfExists(file);
                 }
             }
+        }
+
+        private boolean hasVictimCaughtUp() {
+            ClusterStatus status = client.admin().status();
+            long committed = status.leader().map(NodeStatus::commitIndex).orElse(Long.MAX_VALUE);
+            return status.nodes().stream()
+                    .anyMatch(node -> node.id().equals(victim) && node.appliedIndex() >= committed);
         }
 
         void interruptClose() throws IOException {
