@@ -153,7 +153,8 @@ class DoctorAdviceTest {
         cluster.process("A").terminate();
         start("A");
         followAdvice(doctor("in orders, _catalog: one member is left", 1));
-        // The catalog has the new node, which the group does not have yet. The advice adds it, and starts a third node.
+        // The new node is a voter of the catalog before it has registered. Only then does the advice add it to the group.
+        doctor("--group orders members add N0", 2);
         followAdvice(doctor("in _catalog: 2 voters", 2));
         followAdvice(doctor("in orders: 2 voters", 1));
 
