@@ -11,7 +11,11 @@ import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.ports.LocalNodes;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.Registers;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -323,6 +328,75 @@ class RaftGroupsTest {
         startAll(nodes.get("B"));
 
         awaitShares();
+    }
+
+    @Test
+    @Tag("long")
+    void a_node_takes_its_share_of_leaders_while_other_state_machines_are_slow() throws Exception {
+        List<String> names = List.of("one", "two", "three", "four", "five", "six");
+        Semaphore applies = new Semaphore(0, true);
+        for (RaftGroups node : nodes.all()) {
+            for (String name : names) {
+                node.group(name, pacedBy(applies));
+            }
+        }
+        nodes.get("B").groups().values().forEach(group -> group.ready().join());
+        try (RaftClient client = RaftClient.connect(List.of(members.get("A")))) {
+            client.admin().drain("B", Duration.ofMinutes(1));
+            // Whichever leader B asks, it also leads a group that is slow at every member.
+            List<RaftNode> slow = new ArrayList<>();
+            for (String leader : List.of("A", "C")) {
+                List<String> led =
+                        await().atMost(Duration.ofMinutes(1)).until(() -> ledBy(leader), all -> all.size() == 3);
+                slow.add(nodes.get(leader).groups().get(led.get(0)));
+            }
+            slow.forEach(group -> submit(group, 10));
+
+            client.admin().undrain("B");
+
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                slow.forEach(group -> submit(group, 1));
+                applies.release(slow.size() * IDS.size());
+                return !ledBy("B").isEmpty();
+            });
+        } finally {
+            applies.release(Integer.MAX_VALUE / 2);
+        }
+    }
+
+    private static void submit(RaftNode group, int commands) {
+        for (int i = 0; i < commands; i++) {
+            var unused = group.submit(Registers.add("x", 1));
+        }
+    }
+
+    /** Returns a state machine that takes a permit for each command. */
+    private static StateMachine pacedBy(Semaphore applies) {
+        Registers registers = new Registers();
+        return new StateMachine() {
+            @Override
+            public ByteBuffer apply(long index, ByteBuffer command) {
+                applies.acquireUninterruptibly();
+                return registers.apply(index, command);
+            }
+
+            @Override
+            public Snapshot snapshot() {
+                return registers.snapshot();
+            }
+
+            @Override
+            public void restore(InputStream snapshot) throws IOException {
+                registers.restore(snapshot);
+            }
+        };
+    }
+
+    private List<String> ledBy(String id) {
+        Map<String, RaftNode> groups = nodes.get(id).groups();
+        return groups.keySet().stream()
+                .filter(name -> groups.get(name).status().isLeader())
+                .toList();
     }
 
     private static void startAll(RaftGroups node) throws NodeException {
