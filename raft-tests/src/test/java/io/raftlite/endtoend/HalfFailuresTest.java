@@ -3,9 +3,7 @@ package io.raftlite.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Examination;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.TypedClient;
 import io.raftlite.endtoend.FaultyNode.Fault;
@@ -340,18 +338,11 @@ class HalfFailuresTest {
                 writeMegabytes(1);
                 // A node halts if several files in a row vanish while it begins one segment. A lagging one could meet
                 // that.
-                cluster.await("the writes at " + victim, this::hasVictimCaughtUp);
+                cluster.await("the writes at " + victim, () -> RealCluster.hasCaughtUp(client, victim));
                 for (Path file : cluster.files(victim, ".tmp")) {
                     Files.deleteIfExists(file);
                 }
             }
-        }
-
-        private boolean hasVictimCaughtUp() {
-            ClusterStatus status = client.admin().status();
-            long committed = status.leader().map(NodeStatus::commitIndex).orElse(Long.MAX_VALUE);
-            return status.nodes().stream()
-                    .anyMatch(node -> node.id().equals(victim) && node.appliedIndex() >= committed);
         }
 
         void interruptClose() throws IOException {

@@ -27,8 +27,12 @@ final class JavaPrograms {
     }
 
     static JavaPrograms compile(List<String> sources, Path directory) throws IOException {
+        return compile(sources, classPath(), directory);
+    }
+
+    static JavaPrograms compile(List<String> sources, String classPath, Path directory) throws IOException {
         JavaPrograms programs = new JavaPrograms(directory);
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath(), "-d", directory.toString()));
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath, "-d", directory.toString()));
         for (String source : sources) {
             programs.names.add(name(source));
             arguments.add(save(source, directory).toString());

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -168,10 +167,7 @@ class MixedGroupsTest {
     void fixed_groups_are_upgraded_node_by_node_and_go_back_after_crashes() throws Exception {
         Path earlier = EarlierVersion.build().nodeJar();
         // The program is compiled once, against the earlier release: the later one must run it unchanged.
-        String source = JavaPrograms.save(PROGRAM, directory).toString();
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", earlier.toString(), source))
-                .isZero();
+        JavaPrograms.compile(List.of(PROGRAM), earlier.toString(), directory);
         for (int node = 0; node < urls.size(); node++) {
             start(node, earlier);
         }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.DataCheck;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.ports.FreePorts;
@@ -519,6 +521,13 @@ public final class RealCluster implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .until(() -> group.admin().checkData(), found -> found.compared() == members);
         assertThat(check.differing()).isEmpty();
+    }
+
+    /** Returns whether a member has applied all that the leader of its group has committed. */
+    static boolean hasCaughtUp(RaftClient group, String member) {
+        ClusterStatus status = group.admin().status();
+        long committed = status.leader().map(NodeStatus::commitIndex).orElse(Long.MAX_VALUE);
+        return status.nodes().stream().anyMatch(node -> node.id().equals(member) && node.appliedIndex() >= committed);
     }
 
     /** Waits until {@code name} has applied at least {@code index}. */

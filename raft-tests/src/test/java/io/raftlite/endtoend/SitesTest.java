@@ -2,7 +2,6 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
 import io.raftlite.client.Members;
 import io.raftlite.client.RaftClient;
@@ -228,12 +227,7 @@ class SitesTest {
 
     private static boolean isCurrent(RaftClient client, String name, String id) {
         try (RaftClient group = client.group(name)) {
-            ClusterStatus status = group.admin().status();
-            return status.leader().isPresent()
-                    && status.nodes().stream()
-                            .anyMatch(node -> node.id().equals(id)
-                                    && node.appliedIndex()
-                                            >= status.leader().get().commitIndex());
+            return RealCluster.hasCaughtUp(group, id);
         }
     }
 
