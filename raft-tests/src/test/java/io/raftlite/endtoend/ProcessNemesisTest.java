@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with the profile {@code chaos}.
  */
 @Tag("long")
+@Tag("search")
 @Tag("nemesis")
 @ExtendWith(SkipReason.class)
 @Timeout(2 * 60 * 60)
