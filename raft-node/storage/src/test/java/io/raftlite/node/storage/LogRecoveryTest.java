@@ -236,6 +236,23 @@ class LogRecoveryTest {
         assertThatThrownBy(writer::sync).isInstanceOf(IOException.class).hasMessage("input/output error");
     }
 
+    /** The member acknowledges what it has read, although that may have been only in the page cache. */
+    @Test
+    void a_record_that_a_start_has_read_after_a_failed_fsync_survives_a_power_cut() throws IOException {
+        LogRecovery.create(disk, 42, 4_096);
+        LogWriter writer = recover().writer();
+        writer.append(record(1));
+        // The write succeeds.
+        disk.failAt(disk.operations() + 2);
+        assertThatThrownBy(writer::sync).isInstanceOf(IOException.class);
+        disk.restart();
+        assertThat(recover().state().lastIndex()).isEqualTo(1);
+
+        disk.cut();
+
+        assertThat(recover().state().lastIndex()).isEqualTo(1);
+    }
+
     @Test
     void an_empty_segment_is_removed_with_its_neighbours() throws IOException {
         LogRecovery.create(disk, 42, 512);
