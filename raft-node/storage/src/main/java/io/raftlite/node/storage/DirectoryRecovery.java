@@ -132,7 +132,10 @@ public final class DirectoryRecovery {
 
     /** Replaces a file of a directory durably. */
     public static void writeFile(Path directory, String name, byte[] content) throws IOException {
-        Disk disk = new FileDisk(directory);
+        writeFile(new FileDisk(directory), name, content);
+    }
+
+    static void writeFile(Disk disk, String name, byte[] content) throws IOException {
         String temporary = name + ".new";
         if (disk.list().contains(temporary)) {
             disk.delete(temporary);
