@@ -350,15 +350,18 @@ class RaftGroupsTest {
                         await().atMost(Duration.ofMinutes(1)).until(() -> ledBy(leader), all -> all.size() == 3);
                 slow.add(nodes.get(leader).groups().get(led.get(0)));
             }
-            slow.forEach(group -> submit(group, 10));
+            slow.forEach(group -> submit(group, 5));
 
             client.admin().undrain("B");
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
-                slow.forEach(group -> submit(group, 1));
-                applies.release(slow.size() * IDS.size());
-                return !ledBy("B").isEmpty();
-            });
+            // Each poll lets the slow groups apply one command.
+            await().pollInterval(Duration.ofMillis(250))
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> {
+                        slow.forEach(group -> submit(group, 1));
+                        applies.release(slow.size() * IDS.size());
+                        return ledBy("B").size() == 2;
+                    });
         } finally {
             applies.release(Integer.MAX_VALUE / 2);
         }

@@ -17,10 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class LeaderBalancer implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LeaderBalancer.class);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SLOW_COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_DOUBLINGS = 10;
     private static final int MAX_PROBED_GROUPS = 8;
 
@@ -45,8 +44,6 @@ final class LeaderBalancer implements AutoCloseable {
     private final SerialTask task;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    /** The groups whose state machines had work at the latest attempt. */
-    private Set<String> applying = Set.of();
     /** How many attempts in a row have failed, and when the next one may begin. */
     private volatile int failures;
 
@@ -149,35 +146,24 @@ final class LeaderBalancer implements AutoCloseable {
 
     /**
      * Returns whether this node is current in a group, and in a sample of the other active groups of its leader. A transfer may
-     * append an entry, which would wait behind theirs on the shared link.
+     * append an entry, which would wait behind theirs on the shared link. A slow state machine says nothing about that link.
      */
     private CompletableFuture<Boolean> isCurrentWithLeaderOf(RunningGroup group) {
         NodeId leader = status(group).leader();
-        Set<String> slow = findSlowMachines();
         return groups.stream()
                 .filter(other -> !other.equals(group) && isServed(other))
                 .filter(other -> {
                     Status status = status(other);
-                    return status.leader().equals(leader)
-                            && !status.asleep()
-                            && !slow.contains(other.config().name());
+                    return status.leader().equals(leader) && !status.asleep() && !hasSlowMachine(other);
                 })
                 .limit(MAX_PROBED_GROUPS)
                 .map(LeaderBalancer::isCurrent)
                 .reduce(isCurrent(group), (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
     }
 
-    /**
-     * Returns the groups that are applying now, and were at the previous attempt. Their reads say nothing about the link. One
-     * observation is not enough: a group that catches up also applies, each time that entries arrive.
-     */
-    private Set<String> findSlowMachines() {
-        Set<String> before = applying;
-        applying = groups.stream()
-                .filter(group -> status(group).appliedIndex() < status(group).commitIndex() || !isMachineIdle(group))
-                .map(group -> group.config().name())
-                .collect(Collectors.toSet());
-        return applying.stream().filter(before::contains).collect(Collectors.toSet());
+    /** Returns whether a group's reads wait for a slow command. Being busy is not enough: so is a group that catches up. */
+    private static boolean hasSlowMachine(RunningGroup group) {
+        return group.engine().runner().busyNanos() >= SLOW_COMMAND_NANOS;
     }
 
     /**
