@@ -462,6 +462,21 @@ class RecoverTest {
 
     @Test
     @Tag("long")
+    void the_doctor_does_not_ask_to_start_a_node_with_groups_that_a_stored_plan_gives_up() throws Exception {
+        hasGroups = true;
+        found("A,B,C");
+        create("orders", "A,B,C");
+        stop("A,B");
+
+        recover("A", "B");
+
+        assertThat(admin().examine().findings())
+                .anyMatch(finding -> finding.what().contains("the recovery waits for the restart of C"))
+                .noneMatch(finding -> finding.adviceForShell().contains("start it"));
+    }
+
+    @Test
+    @Tag("long")
     void lost_founders_on_empty_disks_join_whether_they_return_before_or_after_the_recovery() throws Exception {
         found("A,B,C");
         write("", "kept");

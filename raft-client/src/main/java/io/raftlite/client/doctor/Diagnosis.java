@@ -15,7 +15,9 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -309,10 +311,22 @@ public final class Diagnosis {
                 .toList());
     }
 
+    /** A node that runs must not be started, whatever the others need. */
     private static String startAdvice(List<NodeStatus> down) {
-        boolean isSuspended = down.stream().allMatch(node -> UnreachableReason.of(node) == UnreachableReason.SUSPENDED);
         String start = down.stream().anyMatch(NodeStatus::isHalted) ? "restart " : "start ";
-        return (isSuspended ? "look at the processes of " : start) + names(down);
+        Map<String, List<NodeStatus>> byAction = new LinkedHashMap<>();
+        for (NodeStatus node : down) {
+            String action =
+                    switch (UnreachableReason.of(node)) {
+                        case SUSPENDED -> "look at the processes of ";
+                        case NOT_OPENED -> "look at the log of ";
+                        default -> start;
+                    };
+            byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node);
+        }
+        return byAction.entrySet().stream()
+                .map(action -> action.getKey() + names(action.getValue()))
+                .collect(Collectors.joining(", and "));
     }
 
     private boolean awaitsSpace(NodeStatus node) {

@@ -162,13 +162,23 @@ public final class GroupsExamination {
                             : "keep it running, and first do what is said about the groups without a leader");
         } else if (!runs) {
             lost.add(node.url());
-            problem(
-                    Diagnosis.name(node) + " does not respond: " + node.problem() + effect,
-                    UnreachableReason.of(node).advice(),
-                    isServed ? Advice.of("; if it is lost for good, ", replacement(node)) : "");
+            if (!isGivenUp(node)) {
+                problem(
+                        Diagnosis.name(node) + " does not respond: " + node.problem() + effect,
+                        UnreachableReason.of(node).advice(),
+                        isServed ? Advice.of("; if it is lost for good, ", replacement(node)) : "");
+            }
         } else {
             examineRunning(node, ofNode);
         }
+    }
+
+    /** Returns whether a stored plan of a recovery calls a node lost. That node must not start with its data. */
+    private boolean isGivenUp(NodeStatus node) {
+        return surveys.values().stream()
+                .flatMap(survey -> survey.aggregator().awaitingRestart().stream())
+                .flatMap(survivor -> survivor.response().givesUp().stream())
+                .anyMatch(ids -> ids.contains(node.id()));
     }
 
     private void examineRunning(NodeStatus node, List<Replica> ofNode) {
