@@ -30,7 +30,10 @@ final class LifecycleMutants {
             Map.entry("a log file that was cut passes for a crash", 3L),
             Map.entry("a missing last log file passes for a shorter log", 294L),
             Map.entry("the keys of a backup get the time 0", 17L),
-            Map.entry("two logs from one backup begin at one index", 427L),
+            Map.entry("two logs from one backup begin at one index", 369L),
+            Map.entry("a command that a restore has undone gets its first result", 41L),
+            Map.entry("a delete is done while a quorum has its data", 17L),
+            Map.entry("a repair keeps what the leader knew of the old disk", 15L),
             Map.entry("a second plan keeps the orders of the first", 107L));
 
     private LifecycleMutants() {}
