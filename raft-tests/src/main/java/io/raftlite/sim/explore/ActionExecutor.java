@@ -130,7 +130,7 @@ final class ActionExecutor implements Transport {
             Message message = messageTable.message(action.argument());
             StepChecker.received(message, before.status(), after.status());
             if (message instanceof Message.VoteRequest request) {
-                StepChecker.voted(request, disk, after.status());
+                StepChecker.voted(request, disk, before.status(), after.status(), sent);
             }
         }
         long applied = before.status().appliedIndex();

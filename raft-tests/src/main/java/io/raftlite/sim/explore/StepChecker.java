@@ -147,15 +147,22 @@ final class StepChecker {
     /**
      * Checks that a server does not vote for a log whose last entry has an earlier term, or the same term and a lower
      * index. Raft paper §5.4.1.
+     *
+     * <p>A repeated request may arrive after the winner's entries. Refusing it casts no vote, although the earlier one is still recorded.
      */
-    static void voted(Message.VoteRequest request, DiskState disk, Status now) {
-        if (now.votedFor().equals(request.envelope().from()) && now.term() == request.term()) {
+    static void voted(Message.VoteRequest request, DiskState disk, Status was, Status now, List<Message> sent) {
+        boolean grants = sent.stream().anyMatch(one -> one instanceof Message.VoteResponse vote && vote.granted());
+        if (grants || (hasVoted(now, request) && !hasVoted(was, request))) {
             List<Entry> log = disk.written();
             long term = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
             EntryId last = request.lastLog();
             boolean upToDate = last.term() > term || (last.term() == term && last.index() >= log.size());
             require(upToDate, "a vote goes to a log that is as up to date as one's own", request);
         }
+    }
+
+    private static boolean hasVoted(Status server, Message.VoteRequest request) {
+        return server.votedFor().equals(request.envelope().from()) && server.term() == request.term();
     }
 
     /** Checks that entries that a leader counts as stored by a peer are durable there. */
