@@ -16,6 +16,19 @@ import java.util.Objects;
  * voters commits the first step without it. Every majority of the old voters shares one of those. That server refuses a candidate
  * without the entry, and the appends of an earlier leader. So no forgotten vote or acknowledgement can complete a majority any more.
  *
+ * <p><b>A bar that is never committed.</b> The others may elect the member itself, and only its appends can then remove the entry:
+ *
+ * <pre>
+ *   A   1 bar     must follow C
+ *   B   1   2     appended the bar, and lost it in a crash
+ *   C   1   2     leads
+ * </pre>
+ *
+ * <p>So a bar that is not known to be committed does not refuse the member's requests of a later term. That is safe even if it is
+ * committed, by the argument above: a candidate without the entry gets no majority, so it leads no later term. This server refuses it
+ * the vote too, because its log is behind. Requests of the bar's own term stay refused, because the member may have voted twice in it.
+ * Its responses never count.
+ *
  * <p>An old copy is an earlier state of the same log, so it may catch up from where it is. {@link KnownCommit} makes that safe.
  *
  * @param expectedIndex as in a {@link ConfigurationChange}. Give it, so that a late request does not disturb a later repair

@@ -11,12 +11,16 @@ import io.raftlite.Member.Kind;
 import io.raftlite.RaftException.Rejected;
 import io.raftlite.RaftException.Rejected.Reason;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The leader A repairs C. */
+/** C is repaired. A leads, unless a test makes it a follower. */
 class RepairStepTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final long LOG_ID = 7;
 
     private final TestServer leader = leader();
     private long requests = 100;
@@ -123,6 +127,75 @@ class RepairStepTest {
 
         assertThat(refusal(1)).isEqualTo(Reason.CONFLICT);
         assertThat(member(C).kind()).isEqualTo(Kind.VOTER);
+    }
+
+    /** B has led in term 1, and only this server has its bar of C. The others have elected C since. */
+    @Test
+    void a_bar_that_was_never_committed_does_not_keep_a_follower_from_a_later_leader() {
+        TestServer follower = followerWithBarOfC(1);
+
+        follower.receive(appendOfC(33, 2));
+
+        assertThat(follower.status().leader()).isEqualTo(C);
+        assertThat(follower.status().configuration().incarnationOf(C)).isEqualTo(33);
+    }
+
+    @Test
+    void a_barred_candidate_gets_a_vote_only_with_a_log_which_shows_that_the_bar_is_lost() {
+        assertThat(votesOnC(new EntryId(2, 2))).containsExactly(true);
+        assertThat(votesOnC(new EntryId(1, 1))).as("an old copy").containsExactly(false);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # the follower's commit index; incarnation and term of C
+            it has forgotten its vote, and leads the term of the bar too | 1 | 33 | 1
+            the bar is known to be committed                             | 2 | 33 | 2
+            it has another disk than before the bar                      | 1 | 34 | 2
+            """)
+    void a_barred_leader_is_refused(String story, long commitIndex, long incarnation, long term) {
+        TestServer follower = followerWithBarOfC(commitIndex);
+        follower.raft.disconnected(B);
+
+        follower.receive(appendOfC(incarnation, term));
+
+        assertThat(follower.status().leader()).as(story).isNotEqualTo(C);
+        assertThat(follower.status().configuration().incarnationOf(C)).isEqualTo(Member.NO_DISK);
+    }
+
+    private static TestServer followerWithBarOfC(long commitIndex) {
+        Configuration bound = Configuration.ofVoters(List.of(A, B, C))
+                .with(new Member(A, "A", Kind.VOTER, 11))
+                .with(new Member(B, "B", Kind.VOTER, 22))
+                .with(new Member(C, "C", Kind.VOTER, 33))
+                .withLogId(LOG_ID);
+        Configuration barred = bound.enterJoint(bound.with(new Member(C, "C", Kind.JOINING, Member.NO_DISK)));
+        TestServer follower =
+                TestServer.of(TestServer.settings().incarnation(11).build(), 3, 0, NodeId.NONE);
+        List<Entry> entries = List.of(TestServer.entry(1, 1, bound), TestServer.entry(2, 1, barred));
+        follower.incarnation(B, 22);
+        follower.receive(new Message.AppendRequest(follower.from(B), 1, EntryId.ZERO, entries, commitIndex, 0));
+        follower.runUntilIdle();
+        return follower;
+    }
+
+    private static Envelope fromC(long incarnation) {
+        return new Envelope(TestServer.CLUSTER, C, A, incarnation, 0, 1)
+                .with(new Handshake(incarnation, 11, LOG_ID, 1));
+    }
+
+    private static Message appendOfC(long incarnation, long term) {
+        return new Message.AppendRequest(
+                fromC(incarnation), term, new EntryId(1, 1), List.of(TestServer.entry(2, term)), 1, 0);
+    }
+
+    private static List<Boolean> votesOnC(EntryId lastLog) {
+        TestServer follower = followerWithBarOfC(1);
+        follower.receive(new Message.VoteRequest(fromC(33), 3, lastLog, /* transfer= */ true));
+        follower.persistAll();
+        return follower.sent(Message.VoteResponse.class).stream()
+                .map(Message.VoteResponse::granted)
+                .toList();
     }
 
     private void wipe(NodeId member) {

@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.Message;
+import io.raftlite.Status;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +56,9 @@ final class SimAdmission {
         Handshake sent =
                 open.merge(stream, envelope.handshake().get(), (old, own) -> holds(old, own, message) ? old : own);
         return () -> {
-            if (Handshake.of(to.status(), to.incarnation(), from.id())
-                    .judge(sent, to.status().firstIndex())
+            Status status = to.status();
+            if (Handshake.of(status, to.incarnation(), from.id())
+                    .judge(sent, status.firstIndex(), status.configurationIndex() <= status.commitIndex())
                     .allows(message)) {
                 return Optional.of(with(envelope.with(sent), message));
             }

@@ -195,7 +195,8 @@ public final class LocalHandshake {
 
     /** Judges the requests of a sender that this node knows with this incarnation. */
     Handshake.Verdict judge(Handshake sender, long peerIncarnation) {
-        return handshake(peerIncarnation).judge(sender, firstIndex);
+        return handshake(peerIncarnation)
+                .judge(sender, firstIndex, committedConfiguration != DuplicateDetector.NOT_COMMITTED);
     }
 
     /**
