@@ -8,9 +8,11 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -52,6 +54,10 @@ public final class Simulation {
     private final Optional<SimFailureDetector> failureDetector;
     private final SimAdmission admission;
     private Optional<Simulation> otherLog = Optional.empty();
+
+    /** The nonces of the requests that servers of the other log have sent to those of this one. */
+    private final Set<Long> foreignNonces = new HashSet<>();
+
     private Faults faults;
     private int maxRecentKeys;
     private long disks;
@@ -573,8 +579,11 @@ public final class Simulation {
     void send(SimServer from, Message message) {
         SimServer to = reached(message.envelope().to());
         boolean isOfOtherLog = !to.equals(servers.get(to.id()));
+        if (isOfOtherLog && message.isRequest()) {
+            otherLog.orElseThrow().foreignNonces.add(message.envelope().nonce());
+        }
         SafetyChecker.require(
-                !isOfOtherLog || checker.isRetired() || !to.isRunning() || !isResponseTo(to, message),
+                !isOfOtherLog || checker.isRetired() || !to.isRunning() || !isResponseToOtherLog(message),
                 () -> "logs are never spliced: " + from + " responds to a server with another log: " + message);
         Supplier<Optional<Message>> arrival = admission.send(from, to, message);
         network.send(message, () -> arrival.get()
@@ -604,15 +613,13 @@ public final class Simulation {
     }
 
     /**
-     * Returns whether a message is a response that proves that a request of this server was admitted. Pre-vote
-     * responses do not count, because pre-votes are allowed between different logs.
+     * Returns whether a message proves that a request of the other log was admitted. Pre-vote responses do not count, because
+     * pre-votes are allowed between different logs. Nor does a late response to a server whose address the other log has taken since.
      */
-    private static boolean isResponseTo(SimServer server, Message message) {
-        // A leader holds a read for a round of heartbeats, so the asking server may have lost its disk since. The
-        // response's session field has the incarnation that asked.
-        boolean isForLostDisk = message instanceof Message.ReadIndexResponse
-                && message.envelope().session() != server.incarnation();
-        return !message.isRequest() && !(message instanceof Message.PreVoteResponse) && !isForLostDisk;
+    private boolean isResponseToOtherLog(Message message) {
+        return !message.isRequest()
+                && !(message instanceof Message.PreVoteResponse)
+                && foreignNonces.contains(message.envelope().nonce());
     }
 
     /** Reports the end of the connections to the peers of a process that ended. */

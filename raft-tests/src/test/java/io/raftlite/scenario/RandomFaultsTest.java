@@ -161,7 +161,20 @@ class RandomFaultsTest {
     /** Seeds that once failed. A change of the code gives a seed another run, so a fault of the product also gets a scenario. */
     @ParameterizedTest
     @Tag("long")
-    @ValueSource(longs = {2_084, 4_623, 5_106, 7_988, 11_786, 12_899, 21_756, 9_005_701, 20_011_419})
+    @ValueSource(
+            longs = {
+                2_084,
+                4_623,
+                5_106,
+                7_988,
+                11_786,
+                12_899,
+                21_756,
+                9_005_701,
+                20_011_419,
+                17_986_742_491_948L,
+                17_986_742_492_214L
+            })
     void a_seed_that_failed_once_does_not_fail_again(long seed) {
         RunPlan plan = RunPlan.of(seed).withDurableMachines(false);
 
