@@ -137,6 +137,8 @@ class SitesTest {
         try (RaftClient client = connect("A")) {
             groups.forEach(name -> createAndWrite(client, name));
             client.admin().drain("C", RunningProcess.LIMIT);
+            // So all entries share one link.
+            client.admin().drain("B", RunningProcess.LIMIT);
             groups.forEach(name -> cluster.await("C to serve " + name, () -> isCurrent(client, name, "C")));
             network.limit("C", 50_000);
             for (String name : groups) {
@@ -151,8 +153,10 @@ class SitesTest {
             client.admin().undrain("C");
 
             groups.forEach(name -> cluster.await("C to catch up in " + name, () -> isCurrent(client, name, "C")));
-            assertThat(cluster.process("C").lines().stream().skip(before))
-                    .noneMatch(line -> line.contains("could not take over"));
+            assertThat(cluster.process("C").lines().stream()
+                            .skip(before)
+                            .dropWhile(line -> !line.contains("hands over") && !line.contains("could not take over")))
+                    .noneMatch(line -> line.contains("SET key=") || line.contains("could not take over"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftlite.node.cluster;
 
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
+import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.common.Durations;
 import io.raftlite.node.calls.Calls;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -150,6 +152,10 @@ final class LeaderBalancer implements AutoCloseable {
      */
     private CompletableFuture<Boolean> isCurrentWithLeaderOf(RunningGroup group) {
         NodeId leader = status(group).leader();
+        // A group that is far behind is not ready, so the sample would miss it.
+        if (groups.stream().anyMatch(other -> awaitsEntriesOf(leader, other))) {
+            return CompletableFuture.completedFuture(false);
+        }
         return groups.stream()
                 .filter(other -> !other.equals(group) && isServed(other))
                 .filter(other -> {
@@ -159,6 +165,14 @@ final class LeaderBalancer implements AutoCloseable {
                 .limit(MAX_PROBED_GROUPS)
                 .map(LeaderBalancer::isCurrent)
                 .reduce(isCurrent(group), (one, other) -> one.thenCombine(other, Boolean::logicalAnd));
+    }
+
+    /** Returns whether a group waits long for entries. A snapshot has a connection of its own. */
+    private static boolean awaitsEntriesOf(NodeId leader, RunningGroup group) {
+        Set<Stall> stalls = group.engine().stalls();
+        return status(group).leader().equals(leader)
+                && stalls.contains(Stall.COMMIT)
+                && !stalls.contains(Stall.SNAPSHOT);
     }
 
     /** Returns whether a group's reads wait for a slow command. Being busy is not enough: so is a group that catches up. */
