@@ -985,6 +985,8 @@ class RecoverTest {
         catchUp("D", "moved");
         stop("A,B");
         start("E");
+        // A copy that is still there at the recovery is kept for the operator, and E would be no spare.
+        await().atMost(WAIT).until(() -> !Files.exists(directory.resolve("E/groups/moved")));
 
         Recovery plan = await().atMost(WAIT).ignoreExceptions().until(() -> recover("A", "B"), Recovery::staged);
         assertThat(plan.groups())
