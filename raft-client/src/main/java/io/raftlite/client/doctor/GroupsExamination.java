@@ -175,10 +175,9 @@ public final class GroupsExamination {
 
     /** Returns whether a stored plan of a recovery calls a node lost. That node must not start with its data. */
     private boolean isGivenUp(NodeStatus node) {
-        return surveys.values().stream()
-                .flatMap(survey -> survey.aggregator().awaitingRestart().stream())
-                .flatMap(survivor -> survivor.response().givesUp().stream())
-                .anyMatch(ids -> ids.contains(node.id()));
+        return surveys.values().stream().anyMatch(survey -> RecoveryFindings.givenUpBy(
+                        survey.aggregator().awaitingRestart())
+                .contains(node.id()));
     }
 
     private void examineRunning(NodeStatus node, List<Replica> ofNode) {

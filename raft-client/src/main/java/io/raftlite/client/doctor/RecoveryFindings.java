@@ -17,8 +17,7 @@ final class RecoveryFindings {
      * @param reports those of all nodes that were asked
      */
     static Finding of(List<StatusReport> waiting, List<StatusReport> reports) {
-        Set<String> lost = new TreeSet<>();
-        waiting.forEach(node -> node.response().givesUp().ifPresent(lost::addAll));
+        Set<String> lost = givenUpBy(waiting);
         // The id of a lost node may be that of a new member of the recovered cluster by now.
         List<String> continuing = reports.stream()
                 .filter(node -> !lost.contains(node.id()) && node.recoveries() > 0)
@@ -45,6 +44,13 @@ final class RecoveryFindings {
                         "to keep that data, replace the plan: ",
                         MemberAdvice.recover(List.copyOf(lost)),
                         "; to give it up, stop " + names(returned) + " for good"));
+    }
+
+    /** Returns the ids that the stored plans of these nodes call lost. */
+    static Set<String> givenUpBy(List<StatusReport> waiting) {
+        Set<String> lost = new TreeSet<>();
+        waiting.forEach(node -> node.response().givesUp().ifPresent(lost::addAll));
+        return lost;
     }
 
     /** Returns why a node has not followed the recovery at its last start; empty if it has not started since. */
