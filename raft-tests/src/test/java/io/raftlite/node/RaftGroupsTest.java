@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -410,11 +411,8 @@ class RaftGroupsTest {
 
     /** Waits until each node leads one of the three groups. */
     private void awaitShares() {
-        await().atMost(Duration.ofMinutes(1)).until(() -> nodes.all().stream()
-                .allMatch(node -> node.groups().values().stream()
-                                .filter(group -> group.status().isLeader())
-                                .count()
-                        == 1));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Stream.of("A", "B", "C").allMatch(id -> ledBy(id).size() == 1));
     }
 
     @Test
