@@ -62,9 +62,11 @@ class InstallationTest {
         List<String> commands = Readme.all().stream()
                 .flatMap(page -> page.mavenCommands().stream())
                 .filter(command -> command.contains("-Dmaven.test.skip"))
+                // The same command with install runs all of its phases.
+                .filter(command -> !command.equals("mvn -Dmaven.test.skip package"))
                 .distinct()
                 .toList();
-        assertThat(commands).anyMatch(command -> command.endsWith(" install"));
+        assertThat(commands).contains("mvn -Dmaven.test.skip install");
 
         for (String command : commands) {
             Path clone = Files.createTempDirectory(home, "a clone");
