@@ -24,10 +24,11 @@ import java.util.Objects;
  *   C   1   2     leads
  * </pre>
  *
- * <p>So a bar that is not known to be committed does not refuse the member's requests of a later term. That is safe even if it is
- * committed, by the argument above: a candidate without the entry gets no majority, so it leads no later term. This server refuses it
- * the vote too, because its log is behind. Requests of the bar's own term stay refused, because the member may have voted twice in it.
- * Its responses never count.
+ * <p>So a bar that is not known to be committed lets the member's requests of later terms pass, if the member has the configuration
+ * before the bar. Every rightful leader has that one, because it was committed first. This is safe even if the bar is committed. The
+ * candidate then needs a majority of the same voters, and by the argument above gets none without the entry. An older copy counts other
+ * voters, so it stays refused. So do appends of the bar's own term, in which the member may have voted twice. Its responses never count.
+ * A bar that is not committed promises nothing: the others still count the member.
  *
  * <p>An old copy is an earlier state of the same log, so it may catch up from where it is. {@link KnownCommit} makes that safe.
  *

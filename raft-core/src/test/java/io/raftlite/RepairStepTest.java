@@ -134,7 +134,7 @@ class RepairStepTest {
     void a_bar_that_was_never_committed_does_not_keep_a_follower_from_a_later_leader() {
         TestServer follower = followerWithBarOfC(1);
 
-        follower.receive(appendOfC(33, 2));
+        follower.receive(appendOfC(1, 2));
 
         assertThat(follower.status().leader()).isEqualTo(C);
         assertThat(follower.status().configuration().incarnationOf(C)).isEqualTo(33);
@@ -148,16 +148,16 @@ class RepairStepTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            # the follower's commit index; incarnation and term of C
-            it has forgotten its vote, and leads the term of the bar too | 1 | 33 | 1
-            the bar is known to be committed                             | 2 | 33 | 2
-            it has another disk than before the bar                      | 1 | 34 | 2
+            # the follower's commit index; configuration index and term of C
+            it has forgotten its vote, and leads the term of the bar too | 1 | 1 | 1
+            the bar is known to be committed                             | 2 | 1 | 2
+            it lacks the configuration before the bar                    | 1 | 0 | 2
             """)
-    void a_barred_leader_is_refused(String story, long commitIndex, long incarnation, long term) {
+    void a_barred_leader_is_refused(String story, long commitIndex, long configurationIndex, long term) {
         TestServer follower = followerWithBarOfC(commitIndex);
         follower.raft.disconnected(B);
 
-        follower.receive(appendOfC(incarnation, term));
+        follower.receive(appendOfC(configurationIndex, term));
 
         assertThat(follower.status().leader()).as(story).isNotEqualTo(C);
         assertThat(follower.status().configuration().incarnationOf(C)).isEqualTo(Member.NO_DISK);
@@ -179,19 +179,18 @@ class RepairStepTest {
         return follower;
     }
 
-    private static Envelope fromC(long incarnation) {
-        return new Envelope(TestServer.CLUSTER, C, A, incarnation, 0, 1)
-                .with(new Handshake(incarnation, 11, LOG_ID, 1));
+    private static Envelope fromC(long configurationIndex) {
+        return new Envelope(TestServer.CLUSTER, C, A, 33, 0, 1).with(new Handshake(33, 11, LOG_ID, configurationIndex));
     }
 
-    private static Message appendOfC(long incarnation, long term) {
+    private static Message appendOfC(long configurationIndex, long term) {
         return new Message.AppendRequest(
-                fromC(incarnation), term, new EntryId(1, 1), List.of(TestServer.entry(2, term)), 1, 0);
+                fromC(configurationIndex), term, new EntryId(1, 1), List.of(TestServer.entry(2, term)), 1, 0);
     }
 
     private static List<Boolean> votesOnC(EntryId lastLog) {
         TestServer follower = followerWithBarOfC(1);
-        follower.receive(new Message.VoteRequest(fromC(33), 3, lastLog, /* transfer= */ true));
+        follower.receive(new Message.VoteRequest(fromC(1), 3, lastLog, /* transfer= */ true));
         follower.persistAll();
         return follower.sent(Message.VoteResponse.class).stream()
                 .map(Message.VoteResponse::granted)

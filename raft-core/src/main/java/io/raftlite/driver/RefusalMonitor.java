@@ -99,7 +99,7 @@ final class RefusalMonitor {
             return Reason.LOG_BEFORE_RECOVERY;
         }
         return switch (Handshake.of(status, config.incarnation(), envelope.from())
-                .judge(sender, status.firstIndex(), status.configurationIndex() <= status.commitIndex())) {
+                .judge(sender, status.firstIndex(), status.committedConfigurationIndex())) {
             case OTHER_LOG -> Reason.OTHER_LOG;
             case RECEIVER_WIPED -> Reason.SELF_WIPED;
             case SENDER_WIPED -> Reason.PEER_WIPED;

@@ -29,6 +29,7 @@ final class HaltedStatus {
                 last.leaderSilenceNanos(),
                 List.of(),
                 false,
-                last.logId());
+                last.logId(),
+                last.committedConfigurationIndex());
     }
 }

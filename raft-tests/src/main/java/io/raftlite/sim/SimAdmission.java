@@ -58,7 +58,7 @@ final class SimAdmission {
         return () -> {
             Status status = to.status();
             if (Handshake.of(status, to.incarnation(), from.id())
-                    .judge(sent, status.firstIndex(), status.configurationIndex() <= status.commitIndex())
+                    .judge(sent, status.firstIndex(), status.committedConfigurationIndex())
                     .allows(message)) {
                 return Optional.of(with(envelope.with(sent), message));
             }

@@ -262,28 +262,6 @@ class HttpTransportMembersTest {
         assertThat(a.received).isEmpty();
     }
 
-    /** Only the protocol can tell whether B has been elected without that configuration. */
-    @Test
-    void a_barred_member_of_the_same_log_is_refused_only_when_the_bar_is_committed() throws Exception {
-        a.join(b);
-        b.join(a);
-        a.core = Messages::yes;
-        a.transport().members(Map.of(b.id(), new Peering(b.url(), Member.NO_DISK)));
-        b.transport().members(Map.of(a.id(), new Peering(a.url(), a.incarnation)));
-        a.transport().configuration(9, false);
-        b.transport().configuration(2, true);
-
-        b.send(heartbeat(b, a, 1));
-        assertThat(Await.next(b.received)).isInstanceOf(Message.HeartbeatResponse.class);
-
-        a.transport().configuration(9, true);
-        Await.until("B is refused", () -> {
-            b.send(heartbeat(b, a, 2));
-            return b.peer().refusalCode().equals("wiped");
-        });
-        assertThat(a.received).extracting(message -> message.envelope().nonce()).containsExactly(1L);
-    }
-
     @Test
     void a_wiped_node_takes_nothing_that_is_meant_for_what_it_was() {
         a.join(b);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.Handshake;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -223,5 +224,25 @@ class OtherLogTest {
         a.send(preVoteRequest(a, b, 5));
 
         assertThat(Await.next(a.received).envelope().nonce()).isEqualTo(5);
+    }
+
+    /** Only the protocol can tell whether B has been elected without the bar. */
+    @ParameterizedTest
+    @ValueSource(strings = {"json", "stream", "link"})
+    void a_barred_member_of_the_same_log_is_refused_only_when_the_bar_is_committed(String wire) throws Exception {
+        start(wire);
+        has(b, 11, 2);
+        c.transport().members(Map.of(b.id(), new Peering(b.url(), Member.NO_DISK)));
+        c.transport().configuration(9, false);
+
+        b.send(heartbeat(b, c, 1));
+        assertThat(Await.next(b.received)).isInstanceOf(Message.HeartbeatResponse.class);
+
+        has(c, 11, 9);
+        Await.until("B is refused", () -> {
+            b.send(heartbeat(b, c, 2));
+            return refusal(b, c).contains("forgot entries");
+        });
+        assertThat(c.received).extracting(message -> message.envelope().nonce()).containsExactly(1L);
     }
 }

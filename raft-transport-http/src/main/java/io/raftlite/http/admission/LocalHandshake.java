@@ -27,6 +27,10 @@ public final class LocalHandshake {
     private volatile Optional<URI> address = Optional.empty();
     private volatile long configuration = WireHeaders.ANY_CONFIGURATION;
     private volatile long committedConfiguration = DuplicateDetector.NOT_COMMITTED;
+
+    /** The index of the newest configuration that is known to be committed; without a status, every one counts as that. */
+    private volatile long bindingConfiguration = Long.MAX_VALUE;
+
     private volatile long logId;
     private volatile long firstIndex = 1;
     private volatile Optional<String> clusterWithoutBackup = Optional.empty();
@@ -99,6 +103,10 @@ public final class LocalHandshake {
         if (status.logId() != logId || (status.logId() == 0 && status.firstIndex() != firstIndex)) {
             logId = status.logId();
             firstIndex = status.firstIndex();
+            changed();
+        }
+        if (status.committedConfigurationIndex() != bindingConfiguration) {
+            bindingConfiguration = status.committedConfigurationIndex();
             changed();
         }
         if (isRecovered != (status.configuration().recoveries() > 0)) {
@@ -195,8 +203,7 @@ public final class LocalHandshake {
 
     /** Judges the requests of a sender that this node knows with this incarnation. */
     Handshake.Verdict judge(Handshake sender, long peerIncarnation) {
-        return handshake(peerIncarnation)
-                .judge(sender, firstIndex, committedConfiguration != DuplicateDetector.NOT_COMMITTED);
+        return handshake(peerIncarnation).judge(sender, firstIndex, bindingConfiguration);
     }
 
     /**
