@@ -16,19 +16,8 @@ import java.util.Objects;
  * voters commits the first step without it. Every majority of the old voters shares one of those. That server refuses a candidate
  * without the entry, and the appends of an earlier leader. So no forgotten vote or acknowledgement can complete a majority any more.
  *
- * <p><b>A bar that is never committed.</b> The others may elect the member itself, and only its appends can then remove the entry:
- *
- * <pre>
- *   A   1 bar     must follow C
- *   B   1   2     appended the bar, and lost it in a crash
- *   C   1   2     leads
- * </pre>
- *
- * <p>So a bar that is not known to be committed lets the member's requests of later terms pass, if the member has the configuration
- * before the bar. Every rightful leader has that one, because it was committed first. This is safe even if the bar is committed. The
- * candidate then needs a majority of the same voters, and by the argument above gets none without the entry. An older copy counts other
- * voters, so it stays refused. So do appends of the bar's own term, in which the member may have voted twice. Its responses never count.
- * A bar that is not committed promises nothing: the others still count the member.
+ * <p>A bar may be lost before it is committed, and the others may then elect the member. So a server that does not know the bar as
+ * committed follows the member in a later term.
  *
  * <p>An old copy is an earlier state of the same log, so it may catch up from where it is. {@link KnownCommit} makes that safe.
  *

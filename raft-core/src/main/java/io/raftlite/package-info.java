@@ -46,7 +46,8 @@
  *   Snapshots     {@link SnapshotTracker}; {@link Replication} offers them to peers
  *   Leadership    {@link ElectionEligibility}, {@link LeadershipTransfer}, {@link LeaderChallenge}
  *   Stalls        {@link StallDetector} notices them; {@link StallHandover} lets a better voter lead
- *   Identity      {@link Founding}, {@link Handshake} and {@link LogId} keep wiped disks and other logs out
+ *   Identity      {@link Founding}, {@link Handshake} and {@link LogId} keep wiped disks and other logs out;
+ *                 {@link UncommittedBar} admits a leader whose bar was never committed
  *   Disasters     {@link Recovery} elects the most complete survivor; {@link Jump} skips the indexes of a lost log,
  *                 led by a {@link JumpCoordinator}
  *   Idle groups   {@link Quiescence}

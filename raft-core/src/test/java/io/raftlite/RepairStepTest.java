@@ -21,6 +21,13 @@ class RepairStepTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final long LOG_ID = 7;
+    private static final Configuration BOUND = Configuration.ofVoters(List.of(A, B, C))
+            .with(new Member(A, "A", Kind.VOTER, 11))
+            .with(new Member(B, "B", Kind.VOTER, 22))
+            .with(new Member(C, "C", Kind.VOTER, 33))
+            .withLogId(LOG_ID);
+    private static final Configuration BARRED =
+            BOUND.enterJoint(BOUND.with(new Member(C, "C", Kind.JOINING, Member.NO_DISK)));
 
     private final TestServer leader = leader();
     private long requests = 100;
@@ -163,16 +170,42 @@ class RepairStepTest {
         assertThat(follower.status().configuration().incarnationOf(C)).isEqualTo(Member.NO_DISK);
     }
 
+    /** Removed members may have elected an old copy, whose configuration was overwritten in our log. */
+    @Test
+    void the_snapshot_of_a_barred_leader_is_fetched_only_if_it_has_the_configuration_before_the_bar() {
+        assertThat(fetchesFromC(1, BOUND)).hasSize(1);
+        assertThat(fetchesFromC(2, BOUND)).isEmpty();
+        assertThat(fetchesFromC(1, BOUND.with(new Member(D, "D", Kind.VOTER, 44))))
+                .isEmpty();
+    }
+
+    @Test
+    void an_append_of_a_barred_leader_is_refused_if_it_begins_below_the_log() {
+        TestServer follower = TestServer.of(
+                TestServer.settings().incarnation(11).build(),
+                new HardState(1, B),
+                new SnapshotMeta(new EntryId(1, 1), 0, 1, BOUND),
+                List.of(TestServer.entry(2, 1, BARRED)));
+
+        follower.receive(new Message.AppendRequest(fromC(1), 2, EntryId.ZERO, TestServer.entries(1, 2, 2), 0, 0));
+        assertThat(follower.status().configuration()).isEqualTo(BARRED);
+
+        follower.receive(appendOfC(1, 2));
+        assertThat(follower.status().configuration()).isEqualTo(BOUND);
+    }
+
+    private static List<Ready.Fetch> fetchesFromC(long configurationIndex, Configuration configuration) {
+        TestServer follower = followerWithBarOfC(1);
+        SnapshotMeta snapshot = new SnapshotMeta(new EntryId(20, 2), 0, configurationIndex, configuration);
+        follower.receive(new Message.Heartbeat(fromC(configurationIndex), 2, 20, 0, 0, /* sleeps= */ false));
+        follower.receive(new Message.InstallSnapshot(fromC(configurationIndex), 2, snapshot, 1, 0));
+        return follower.fetches;
+    }
+
     private static TestServer followerWithBarOfC(long commitIndex) {
-        Configuration bound = Configuration.ofVoters(List.of(A, B, C))
-                .with(new Member(A, "A", Kind.VOTER, 11))
-                .with(new Member(B, "B", Kind.VOTER, 22))
-                .with(new Member(C, "C", Kind.VOTER, 33))
-                .withLogId(LOG_ID);
-        Configuration barred = bound.enterJoint(bound.with(new Member(C, "C", Kind.JOINING, Member.NO_DISK)));
         TestServer follower =
                 TestServer.of(TestServer.settings().incarnation(11).build(), 3, 0, NodeId.NONE);
-        List<Entry> entries = List.of(TestServer.entry(1, 1, bound), TestServer.entry(2, 1, barred));
+        List<Entry> entries = List.of(TestServer.entry(1, 1, BOUND), TestServer.entry(2, 1, BARRED));
         follower.incarnation(B, 22);
         follower.receive(new Message.AppendRequest(follower.from(B), 1, EntryId.ZERO, entries, commitIndex, 0));
         follower.runUntilIdle();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The leader A bars C, and a follower does not know whether that is committed. {@link RepairStep} has the argument. */
+/** The leader A bars C, and a follower does not know whether that is committed. {@code UncommittedBar} has the argument. */
 class BarScenariosTest {
 
     /**
