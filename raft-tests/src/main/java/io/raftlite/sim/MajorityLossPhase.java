@@ -66,7 +66,7 @@ final class MajorityLossPhase {
         lost.forEach(id -> survivors.forEach(survivor -> old.network().reset(id, survivor.id())));
         old.coverage().count(Situation.MAJORITY_LOST);
         TwoLogsChecker checker = new TwoLogsChecker();
-        checker.follow(old);
+        checker.follow(old, lostIndex(survivors, lost));
         checker.follow(fresh);
         old.sharesNetworkWith(fresh);
         fresh.sharesNetworkWith(old);
@@ -79,6 +79,21 @@ final class MajorityLossPhase {
             fresh.leader().ifPresent(leader -> operate(leader, random.oneOf(survivors)));
         }
         runSlices(20);
+    }
+
+    /**
+     * Returns from which index on the old log may lose committed entries. A survivor that has not recorded the disk of a lost voter
+     * takes the empty one for its first start. It may win that vote, and continue without the entries that the majority has lost.
+     */
+    private static long lostIndex(List<SimServer> survivors, List<NodeId> lost) {
+        return survivors.stream()
+                .map(SimServer::status)
+                .filter(status -> status.configuration().members().stream()
+                        .filter(member -> lost.contains(member.id()) && member.incarnation() == 0)
+                        .anyMatch(member -> status.configuration().isVoter(member.id())))
+                .mapToLong(status -> status.commitIndex() + 1)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Asks the leader of the old cluster for a change, which may refuse it, and leaves it some time. */

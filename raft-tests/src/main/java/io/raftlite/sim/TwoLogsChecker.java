@@ -26,8 +26,13 @@ final class TwoLogsChecker implements Observer {
 
     /** Begins with what a simulation has committed so far, and follows it from now on. */
     void follow(Simulation world) {
+        follow(world, Long.MAX_VALUE);
+    }
+
+    /** @param lostIndex the first of the committed entries that the log may lose */
+    void follow(Simulation world, long lostIndex) {
         CommittedLog log = world.committedLog();
-        for (long index : log.between(0, Long.MAX_VALUE)) {
+        for (long index : log.between(0, lostIndex)) {
             committed.put(new Position(log.configuration().logId(), index), log.entry(index));
         }
         world.observers().add(this);
