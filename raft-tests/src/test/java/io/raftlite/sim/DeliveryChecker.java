@@ -80,11 +80,13 @@ final class DeliveryChecker implements Observer {
                 .map(Member::incarnation)
                 .orElse(0L);
         // A sender with another incarnation is legal only if it has had a newer configuration: it may have been removed
-        // and added again.
+        // and added again. Or its bar is not committed, and it has had the configuration before that.
+        long had = newest.getOrDefault(incarnation, 0L);
+        boolean mayBarBeLost = bound == Member.NO_DISK
+                && status.configurationIndex() > status.commitIndex()
+                && had >= status.committedConfigurationIndex();
         SafetyChecker.require(
-                bound == 0
-                        || bound == incarnation
-                        || newest.getOrDefault(incarnation, 0L) > status.configurationIndex(),
+                bound == 0 || bound == incarnation || had > status.configurationIndex() || mayBarBeLost,
                 () -> "a member with a wiped disk is admitted: " + message);
     }
 }
