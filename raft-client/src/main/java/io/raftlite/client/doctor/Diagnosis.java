@@ -270,11 +270,19 @@ public final class Diagnosis {
     }
 
     private void adviseLostData(List<NodeStatus> refused, List<NodeStatus> down) {
+        // A recovery refuses to call a node lost that runs with data, as one on an old copy does.
+        List<NodeStatus> lost = Stream.concat(down.stream(), refused.stream())
+                .filter(node -> state.report(node)
+                        .filter(own -> own.response().logId() != 0)
+                        .isEmpty())
+                .toList();
         problem(
                 "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
                 down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
                 "; if that is impossible: ",
-                recovery(Stream.concat(down.stream(), refused.stream()).toList()));
+                lost.isEmpty()
+                        ? Advice.of("stop " + names(refused) + ", and run ", recovery(refused))
+                        : recovery(lost));
     }
 
     private void adviseServing(List<NodeStatus> down) {
