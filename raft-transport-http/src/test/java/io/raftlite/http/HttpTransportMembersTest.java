@@ -245,6 +245,21 @@ class HttpTransportMembersTest {
         assertThat(a.received).extracting(message -> message.envelope().nonce()).containsExactly(2L);
     }
 
+    /** The old refusal would make a doctor call A wiped, as soon as A is down. */
+    @Test
+    void a_repaired_member_forgets_that_it_was_refused() {
+        a.join(b);
+        b.join(a);
+        a.transport().members(Map.of(b.id(), new Peering(b.url(), 7)));
+        b.send(preVoteRequest(b, a, 1));
+        Await.until("B is refused", () -> b.peer().refusalCode().equals("wiped"));
+        a.transport().members(Map.of(b.id(), new Peering(b.url(), b.incarnation)));
+
+        b.transport().members(Map.of(a.id(), Peering.at(a.url()), b.id(), new Peering(b.url(), b.incarnation)));
+
+        assertThat(b.peer().lastRefusal()).isEmpty();
+    }
+
     /** The leader has bound B to an incarnation that no disk has. */
     @Test
     void a_member_that_forgot_entries_is_refused_with_that_reason() {
