@@ -158,7 +158,9 @@ final class LifecycleHost implements SimMachine {
             wipe(random.between(SECOND / 2, 3 * SECOND));
             return;
         }
-        boolean isOfContact = contact != null && refusal.startsWith("--join");
+        boolean isOfContact = contact == null
+                ? hasReplacedDisk() && refusal.contains("has not joined yet; start it with --join")
+                : refusal.startsWith("--join");
         SafetyChecker.require(
                 isOfContact || volume.wasShort() || mayHalt(failure),
                 "a node refuses to start on its intact disk: " + id + ": " + refusal);

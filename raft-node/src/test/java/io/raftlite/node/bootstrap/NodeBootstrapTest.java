@@ -3,6 +3,7 @@ package io.raftlite.node.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
@@ -144,6 +145,17 @@ class NodeBootstrapTest {
         assertThatThrownBy(() -> NodeBootstrap.check(config())).hasMessageContaining("never had a leader");
         flags.put("peers", B + "," + C);
         KeyValueNode.start(config()).close();
+    }
+
+    @Test
+    void the_only_founder_is_told_to_join_after_a_recovery_has_made_it_a_new_member() throws Exception {
+        PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty());
+        Birth joining = new Birth(config().clusterName(), "recovered", config().self(), Configuration.EMPTY);
+        RecoveredState empty = RecoveredState.fresh(Configuration.EMPTY);
+
+        assertThatThrownBy(() -> NodeBootstrap.requireKnown(config(), peers, joining, empty))
+                .isInstanceOfSatisfying(NodeException.class, refused -> assertThat(refused.withFlags())
+                        .endsWith("start it with --join and the address of a member"));
     }
 
     @Test
