@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -140,11 +141,15 @@ final class EngineFailoverChecks {
         others.forEach(SimHost::wipe);
         others.forEach(SimHost::start);
         for (Simulation group : world.groups()) {
+            Configuration kept = group.configuration();
             group.observers().add(new Observer() {
                 @Override
                 public void onIteration(SimServer server, Status before, Status now) {
+                    // The survivor may still lead for a moment, and add a node that was no member.
+                    boolean isAdded =
+                            !kept.contains(server.id()) && now.configuration().logId() == kept.logId();
                     SafetyChecker.require(
-                            server.id().equals(survivor.id()) || now.lastIndex() == 0,
+                            server.id().equals(survivor.id()) || now.lastIndex() == 0 || isAdded,
                             () -> "empty nodes found a group beside its data: " + server + " has a log");
                 }
             });
