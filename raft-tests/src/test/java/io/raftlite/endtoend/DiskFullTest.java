@@ -56,9 +56,14 @@ class DiskFullTest {
             for (MountedFileSystem disk : disks.values()) {
                 disk.fill();
             }
-            cluster.await("all to have no room", () -> {
+            // Without a majority nothing is committed, so the last node may never use up the space that it has
+            // reserved.
+            cluster.await("a majority to have no room", () -> {
                 writeBulk(cluster);
-                return cluster.names().stream().allMatch(name -> isFull(cluster, name));
+                return cluster.names().stream()
+                                .filter(name -> isFull(cluster, name))
+                                .count()
+                        >= 2;
             });
             assertThat(writeBulk(cluster)).doesNotContain("\"success\":true");
             for (MountedFileSystem disk : disks.values()) {
