@@ -12,6 +12,7 @@ public enum ConditionCode {
     STOPPING,
     PROTOCOL_STALLED,
     NO_THREADS,
+    OUTDATED,
     REFUSED,
     NO_LEADER,
     FOUNDER_MISSING,

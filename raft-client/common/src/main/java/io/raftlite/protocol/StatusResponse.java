@@ -106,9 +106,9 @@ public record StatusResponse(
             return code.equals(kind.code());
         }
 
-        /** Returns whether the member's data must come from the others. */
+        /** Returns whether the member's data must be moved aside, and come from the others. */
         public boolean isDamage() {
-            return is(ConditionCode.DATA_DAMAGED) || is(ConditionCode.LOG_DAMAGED);
+            return is(ConditionCode.DATA_DAMAGED) || is(ConditionCode.LOG_DAMAGED) || is(ConditionCode.OUTDATED);
         }
 
         public boolean isStall() {

@@ -46,7 +46,7 @@ final class ConditionFindings {
         return switch (condition.kind().get()) {
             // These are states of the member, or of its disk, with advice of their own.
             case HALTED, STOPPING, NO_LEADER, CATCHING_UP, DISK_FULL -> Optional.empty();
-            case REFUSED, DATA_DAMAGED, LOG_DAMAGED, OPEN_FAILED -> Optional.empty();
+            case OUTDATED, REFUSED, DATA_DAMAGED, LOG_DAMAGED, OPEN_FAILED -> Optional.empty();
             // BootstrapFindings and RecoveryFindings merge these for all nodes.
             case FOUNDER_MISSING, BOOTSTRAP_BLOCKED, RECOVERED_ELSEWHERE, RECOVERY_HELD -> Optional.empty();
             case PROTOCOL_STALLED ->
