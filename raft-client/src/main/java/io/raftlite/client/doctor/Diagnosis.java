@@ -205,9 +205,9 @@ public final class Diagnosis {
                 problem(
                         "there is no leader, because several members have other addresses now, and do not find each other",
                         "restart each of them with the new ones: --peers "
-                                + state.moved().stream()
+                                + DisplayText.shellQuoted(state.moved().stream()
                                         .map(node -> node.id() + "=" + node.ownUrl())
-                                        .collect(Collectors.joining(",")));
+                                        .collect(Collectors.joining(","))));
             case ELECTING -> adviseElecting();
             case SERVING -> adviseServing(down);
         }

@@ -89,7 +89,8 @@ final class NodeFindings {
                 false,
                 node.name()
                         + " would bootstrap a second cluster if it lost its data, because its settings name no other member",
-                "restart it with its data, and with " + join + ", or raft-node with --join " + contact,
+                "restart it with its data, and with " + join + ", or raft-node with --join "
+                        + DisplayText.shellQuoted(contact.toString()),
                 "restart it with its data, and add --join " + DisplayText.shellQuoted(contact.toString())
                         + " to its flags; your own program uses NodeConfig.joining");
     }

@@ -1,5 +1,6 @@
 package io.raftlite.client.text;
 
+import io.raftlite.common.ShellWord;
 import java.util.List;
 import java.util.Locale;
 
@@ -73,12 +74,7 @@ public final class DisplayText {
 
     /** Returns a word for a command that people copy into a shell: in quotes, if it has characters of the shell. */
     public static String shellQuoted(String word) {
-        boolean isPlain = !word.isEmpty();
-        for (int i = 0; i < word.length(); i++) {
-            char letter = word.charAt(i);
-            isPlain &= Character.isLetterOrDigit(letter) || "_.:/@%+-,=".indexOf(letter) >= 0;
-        }
-        return isPlain ? word : "'" + word.replace("'", "'\\''") + "'";
+        return ShellWord.of(word);
     }
 
     /** Returns a number with its noun, in the plural unless it is 1. */

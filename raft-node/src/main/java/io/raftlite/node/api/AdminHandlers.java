@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RepairStep;
 import io.raftlite.Status;
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.Addresses;
@@ -138,7 +139,7 @@ public final class AdminHandlers {
                         ? CompletableFuture.failedFuture(new RaftException.Rejected(
                                 RaftException.Rejected.Reason.INVALID_CHANGE,
                                 members.name(target) + " is drained; end that first: raft-client drain --undo "
-                                        + target))
+                                        + ShellWord.of(target)))
                         : transferred(target).exceptionallyCompose(this::notTransferred)));
     }
 

@@ -1,9 +1,9 @@
 package io.raftlite.node.cli;
 
 import io.raftlite.common.Platform;
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.demo.ProgramCommands;
-import io.raftlite.node.storage.ShellWord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -171,10 +171,10 @@ final class CertsCommand {
             String others =
                     hostLists.getOrDefault(id, List.of()).stream().skip(1).collect(Collectors.joining(","));
             commands.add(ProgramCommands.node() + " --id " + ShellWord.of(id) + " --port " + address.getPort()
-                    + (isLocal ? "" : " --advertise " + address)
+                    + (isLocal ? "" : " --advertise " + ShellWord.of(address))
                     + (isFirst ? "" : " --join https://RUNNING_NODE:5000")
                     + (isFirst && !peers.isEmpty() ? " --peers " + ShellWord.of(peers) : "")
-                    + (others.isEmpty() ? "" : " --hosts " + others)
+                    + (others.isEmpty() ? "" : " --hosts " + ShellWord.of(others))
                     + " --tls-cert " + ShellWord.of(directory.resolve(id + ".pem"))
                     + " --tls-key " + ShellWord.of(directory.resolve(id + ".key"))
                     + " --tls-ca " + ShellWord.of(directory.resolve(CA_NAME + ".pem")));

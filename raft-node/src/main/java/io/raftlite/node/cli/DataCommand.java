@@ -8,6 +8,7 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.RecoveredState;
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
@@ -70,7 +71,7 @@ final class DataCommand {
             if (name.equals("dump")) {
                 throw new IllegalArgumentException(
                         "each group of this node has its own log; name one, as in: raft-node data dump "
-                                + GroupsDirectory.of(directory, "NAME"));
+                                + ShellWord.of(GroupsDirectory.of(directory, "NAME")));
             }
             return reportGroups(directory, new Report(name.equals("verify"), json, out));
         }

@@ -1,9 +1,9 @@
 package io.raftlite.node.config;
 
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.storage.DamagedDataException;
-import io.raftlite.node.storage.ShellWord;
 import io.raftlite.protocol.GroupPath;
 import java.io.IOException;
 

@@ -1,6 +1,6 @@
 package io.raftlite.node.demo;
 
-import io.raftlite.node.storage.ShellWord;
+import io.raftlite.common.ShellWord;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

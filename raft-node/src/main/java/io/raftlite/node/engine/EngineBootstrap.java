@@ -10,11 +10,11 @@ import io.raftlite.bootstrap.EvidenceListener;
 import io.raftlite.bootstrap.LocalState.Origin;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.bootstrap.Reason;
+import io.raftlite.common.ShellWord;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
-import io.raftlite.node.storage.ShellWord;
 import io.raftlite.protocol.BackupHeader;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -222,7 +222,8 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     }
 
     private String afterOutdatedBackup(String port) {
-        return "the backup in --restore is outdated. To make it a member again, start it with --join " + port
+        return "the backup in --restore is outdated. To make it a member again, start it with --join "
+                + ShellWord.of(port)
                 + " and an empty --data, and run: " + repairAt(port) + "."
                 + " If the cluster has lost its majority, use raft-client recover instead";
     }
@@ -234,12 +235,12 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         String emptyData = !hasDirectory ? "" : isWholeNode ? " and an empty --data" : " and without that directory";
         return "this node has bootstrapped a second " + (isWholeNode ? "cluster" : "group " + group)
                 + " beside the real one. It serves nothing more" + kept
-                + ". To make it a member again, start it with --join " + port + emptyData + ", and run: "
+                + ". To make it a member again, start it with --join " + ShellWord.of(port) + emptyData + ", and run: "
                 + repairAt(port);
     }
 
     private String repairAt(String port) {
-        return "raft-client -e " + port + " members repair "
+        return "raft-client -e " + ShellWord.of(port) + " members repair "
                 + ShellWord.of(birth.self().value());
     }
 }

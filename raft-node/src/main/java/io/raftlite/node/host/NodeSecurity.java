@@ -1,6 +1,7 @@
 package io.raftlite.node.host;
 
 import io.raftlite.common.Durations;
+import io.raftlite.common.ShellWord;
 import io.raftlite.http.Security;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -11,7 +12,6 @@ import io.raftlite.node.config.StartFailures;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.RequestForwarder;
 import io.raftlite.node.members.PeerApiClient;
-import io.raftlite.node.storage.ShellWord;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.tls.PublicCas;
 import io.raftlite.tls.Tls;

@@ -2,6 +2,7 @@ package io.raftlite.node.http;
 
 import static io.raftlite.node.http.Exchanges.header;
 
+import io.raftlite.common.ShellWord;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
@@ -107,8 +108,9 @@ public final class CrossSiteFilter {
         if (!host.equals(goodHost)) {
             String name = nameOf(host);
             if (!host.isEmpty() && !isOurs(name)) {
-                return Optional.of("the Host '" + host
-                        + "' is not a name of this node; to accept it, start the node with --hosts " + name);
+                return Optional.of(
+                        "the Host '" + host + "' is not a name of this node; to accept it, start the node with --hosts "
+                                + ShellWord.of(name));
             }
             goodHost = host;
         }

@@ -1,6 +1,7 @@
 package io.raftlite.node.members;
 
 import io.raftlite.NodeId;
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.http.Addresses;
 import java.net.URI;
 
@@ -14,7 +15,10 @@ record MemberAdvice(NodeId id, URI url) {
     private static final String CATALOG = "_catalog";
 
     String afterRemoval() {
-        String add = members(group()) + " add " + (id.value().equals(url.toString()) ? url : id + " --url " + url);
+        String add = members(group()) + " add "
+                + (id.value().equals(url.toString())
+                        ? ShellWord.of(url)
+                        : ShellWord.of(id) + " --url " + ShellWord.of(url));
         return isWholeNode()
                 ? "was removed from the cluster; stop it, or add it again: " + add
                 : "was removed from the group " + group() + "; to add it again: " + add;
@@ -22,7 +26,7 @@ record MemberAdvice(NodeId id, URI url) {
 
     /** It leaves the sound groups alone, so it needs no name of a group. */
     String repair() {
-        return members("") + " repair " + id;
+        return members("") + " repair " + ShellWord.of(id);
     }
 
     /** A node cannot host groups without being a member of their catalog. */

@@ -2,6 +2,7 @@ package io.raftlite.node.recovery;
 
 import io.raftlite.ConfigurationChange;
 import io.raftlite.Status;
+import io.raftlite.common.ShellWord;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.members.PeerApiClient;
@@ -149,7 +150,8 @@ public final class RecoveryFollowUp {
         }
         if (!refuted.isEmpty()) {
             warn("the other survivors do not confirm the recovery of " + refuted
-                    + "; if that lasts, see why: raft-client recover --lost " + String.join(",", staged.lost()));
+                    + "; if that lasts, see why: raft-client recover --lost "
+                    + ShellWord.of(String.join(",", staged.lost())));
         }
     }
 

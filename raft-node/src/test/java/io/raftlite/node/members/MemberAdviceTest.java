@@ -33,4 +33,12 @@ class MemberAdviceTest {
         assertThat(at("").afterRemoval())
                 .endsWith("stop it, or add it again: raft-client members add D --url http://d:1");
     }
+
+    @Test
+    void ids_and_addresses_are_quoted_for_the_shell() {
+        MemberAdvice advice = new MemberAdvice(NodeId.of("a;b"), URI.create("http://[::1]:1"));
+
+        assertThat(advice.afterRemoval()).endsWith("members add 'a;b' --url 'http://[::1]:1'");
+        assertThat(advice.repair()).endsWith("members repair 'a;b'");
+    }
 }

@@ -4,6 +4,7 @@ import io.raftlite.EntryId;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.bootstrap.Evidence;
+import io.raftlite.common.ShellWord;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +143,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
 
     /** Clients of release 1.2 search the hint for "remove the member and add it again", so those words must stay. */
     private static String repair(NodeId id) {
-        return "run: raft-client members repair " + Quote.plain(id.value(), 255)
+        return "run: raft-client members repair " + ShellWord.of(Quote.plain(id.value(), 255))
                 + " (before release 1.5: remove the member and add it again)";
     }
 
@@ -272,7 +273,7 @@ public record Refusal(int status, String code, String title, String detail, Stri
 
     private static String otherId(NodeId called) {
         return "let --peers of the sender call this node by that id, or start this node with --advertise "
-                + Quote.plain(called.value(), 255) + " if that is its address";
+                + ShellWord.of(Quote.plain(called.value(), 255)) + " if that is its address";
     }
 
     public static Refusal sameId(NodeId self) {

@@ -31,4 +31,12 @@ class RefusalTest {
                 .extracting(Refusal::message)
                 .allMatch(message -> message.contains("remove the member and add it again"));
     }
+
+    @Test
+    void the_command_in_a_hint_is_quoted_for_the_shell() {
+        NodeId id = NodeId.of("http://[::1]:1");
+
+        assertThat(Refusal.wiped(id, 7, 1).hint()).contains("members repair 'http://[::1]:1'");
+        assertThat(Refusal.misdirected(id, URL).hint()).contains("--advertise 'http://[::1]:1'");
+    }
 }

@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
 import io.raftlite.Member;
+import io.raftlite.common.ShellWord;
 import io.raftlite.replica.Replica;
 import java.io.Closeable;
 import java.io.IOException;

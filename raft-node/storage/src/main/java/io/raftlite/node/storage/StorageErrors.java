@@ -1,6 +1,7 @@
 package io.raftlite.node.storage;
 
 import io.raftlite.common.Platform;
+import io.raftlite.common.ShellWord;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;

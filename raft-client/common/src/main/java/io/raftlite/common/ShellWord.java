@@ -1,6 +1,5 @@
-package io.raftlite.node.storage;
+package io.raftlite.common;
 
-import io.raftlite.common.Platform;
 import java.util.regex.Pattern;
 
 /** Quotes an argument of a command that people copy into a shell. */
