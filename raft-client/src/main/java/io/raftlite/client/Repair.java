@@ -26,9 +26,9 @@ public record Repair(
     public enum Cause {
         /** The others refuse it, because its disk was wiped or is an old copy. */
         REFUSED("the others refuse it, because its data is lost or old"),
-        /** Its copy is damaged, and must be moved aside. */
+        /** Its copy is damaged or outdated, and must be moved aside. */
         DAMAGED(
-                "its copy is damaged, and must be moved aside, with a restart unless the group was created at run time"),
+                "its copy is damaged or outdated, and must be moved aside, with a restart unless the group was created at run time"),
         /** It has no copy, and gets one after the repair of the catalog. */
         MISSING("it has no copy"),
         /** An earlier repair was interrupted, or the member is still catching up. */

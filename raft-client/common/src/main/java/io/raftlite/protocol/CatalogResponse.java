@@ -2,6 +2,7 @@ package io.raftlite.protocol;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * One node's copy of the catalog, which has the run-time groups.
@@ -18,9 +19,21 @@ public record CatalogResponse(
      *
      * @param id distinguishes it from earlier and later groups with the same name
      * @param founded whether its log exists
+     * @param configurationIndex the index of these members in the group's log; empty until it is founded, and before release 1.6
      */
     public record Group(
-            String name, String id, String kind, boolean founded, List<GroupNode> members, Optional<Move> move) {}
+            String name,
+            String id,
+            String kind,
+            boolean founded,
+            List<GroupNode> members,
+            Optional<Move> move,
+            @Omitted OptionalLong configurationIndex) {
+        /** Returns whether the node with this id is a member. */
+        public boolean has(String node) {
+            return members.stream().anyMatch(member -> member.id().equals(node));
+        }
+    }
 
     /** A move that is in progress. */
     public record Move(GroupNode from, GroupNode to) {}

@@ -30,6 +30,14 @@ public record GroupsResponse(
     /** The request for a list with details. Release 1.2 ignores the parameter. */
     public static final String DETAILS = PATH + "?details";
 
+    /** Returns the groups of which the node knows that its copy is outdated. What such a copy says about its group does not count. */
+    public List<String> outdated() {
+        return faults.stream()
+                .filter(fault -> fault.code().equals(ConditionCode.OUTDATED.code()))
+                .map(Fault::group)
+                .toList();
+    }
+
     /** A {@linkplain StatusResponse.Condition condition} of the node's copy of a group. */
     public record Fault(String group, String code, String detail) {}
 

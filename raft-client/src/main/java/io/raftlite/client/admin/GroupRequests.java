@@ -187,9 +187,12 @@ public record GroupRequests(AdminRequests cluster) {
         Map<String, Group> groups = running(lists);
         // A node may have responded at two addresses.
         List<Groups.Leftover> orphans = lists.values().stream()
-                .flatMap(list -> list.groups().stream()
-                        .filter(GroupsResponse.Group::orphan)
-                        .map(group -> new Groups.Leftover(group.name(), list.name())))
+                .flatMap(list -> Stream.concat(
+                                list.groups().stream()
+                                        .filter(GroupsResponse.Group::orphan)
+                                        .map(GroupsResponse.Group::name),
+                                newest.stream().flatMap(catalog -> outdatedLeftovers(list, catalog)))
+                        .map(group -> new Groups.Leftover(group, list.name())))
                 .distinct()
                 .toList();
         if (newest.isEmpty()) {
@@ -220,6 +223,27 @@ public record GroupRequests(AdminRequests cluster) {
         return new Groups(all, leftovers, orphans, unreachable);
     }
 
+    /** Returns the groups of which the node with this id has an outdated copy, and is no member. */
+    List<String> outdatedLeftovers(String node) {
+        Map<URI, GroupsResponse> lists = listAtAllNodes(new HashSet<>());
+        return lists.values().stream()
+                .filter(list -> list.id().equals(node) && !list.outdated().isEmpty())
+                .limit(1)
+                .flatMap(list -> newestCatalog(lists).stream().flatMap(catalog -> outdatedLeftovers(list, catalog)))
+                .toList();
+    }
+
+    /** A node closes the copies that the catalog excludes. An outdated copy that runs may be one of a fixed group. */
+    private static Stream<String> outdatedLeftovers(GroupsResponse node, CatalogResponse catalog) {
+        return node.outdated().stream()
+                .filter(name ->
+                        node.groups().stream().noneMatch(group -> group.name().equals(name)))
+                .filter(name -> catalog.entry(name)
+                        .group()
+                        .filter(group -> group.has(node.id()))
+                        .isEmpty());
+    }
+
     private static Set<String> ids(List<GroupNode> nodes, Predicate<GroupNode> condition) {
         return nodes.stream().filter(condition).map(GroupNode::id).collect(Collectors.toSet());
     }
@@ -239,7 +263,9 @@ public record GroupRequests(AdminRequests cluster) {
     private Optional<CatalogResponse> newestCatalog(Map<URI, GroupsResponse> lists) {
         Optional<URI> newest = lists.entrySet().stream()
                 .filter(list -> list.getValue().catalogIndex().isPresent())
-                .max(Comparator.comparing(list -> list.getValue().catalogIndex().getAsLong()))
+                .max(Map.Entry.comparingByValue(Comparator.comparing(
+                                (GroupsResponse list) -> !list.outdated().contains(Groups.CATALOG))
+                        .thenComparing(list -> list.catalogIndex().getAsLong())))
                 .map(Map.Entry::getKey);
         newest.ifPresent(cluster.endpoints()::setLeader);
         return newest.map(
@@ -253,7 +279,7 @@ public record GroupRequests(AdminRequests cluster) {
         Map<String, GroupsResponse.Group> newest = new HashMap<>();
         Map<String, List<Node>> hosts = new HashMap<>();
         lists.forEach((node, list) -> list.groups().stream()
-                .filter(group -> !group.orphan())
+                .filter(group -> !group.orphan() && !list.outdated().contains(group.name()))
                 .forEach(group -> {
                     newest.merge(group.name(), group, BinaryOperator.maxBy(newer));
                     hosts.computeIfAbsent(group.name(), unused -> new ArrayList<>())

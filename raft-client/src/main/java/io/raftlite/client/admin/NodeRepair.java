@@ -17,6 +17,7 @@ import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -34,15 +36,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
- * Brings a member back in every group where the others refuse it, or its copy is damaged. Each round reads the {@link RepairState} of the
- * groups that are not done, and takes one step in each:
+ * Brings a member back in every group where the others refuse it, or its copy is damaged or outdated. Each round reads the
+ * {@link RepairState} of the groups that are not done, and takes one step in each:
  *
  * <pre>
  *   bar ─► move a damaged copy aside ─► readmit ─► wait until it has caught up, and votes
  * </pre>
  *
  * <p>A step names the index of the configuration that it follows from, so one that is late or repeated is refused. A node on an empty
- * disk starts its run-time groups only after the catalog is repaired, so these join later rounds.
+ * disk starts its run-time groups only after the catalog is repaired, so these join later rounds. At the end, the node moves its
+ * outdated copies of other groups to the trash.
  */
 public final class NodeRepair {
 
@@ -66,6 +69,9 @@ public final class NodeRepair {
 
     private final SortedMap<String, RepairState> states = new TreeMap<>();
 
+    /** The groups of which the node has had an outdated copy, and is no member. */
+    private final Set<String> leftovers = new TreeSet<>();
+
     public NodeRepair(MemberChanges changes, String member) {
         if (changes.index().isPresent()) {
             throw new IllegalStateException("onlyAt() does not work with repair(), which makes several changes");
@@ -83,7 +89,7 @@ public final class NodeRepair {
             pause();
             read(open());
         }
-        if (has(Next.OLD_RELEASE) || !hasWork()) {
+        if (has(Next.OLD_RELEASE) || (!hasWork() && !mayTrashLeftovers())) {
             throw refusals().first("; nothing was done").orElseGet(refusals()::sound);
         }
         return result();
@@ -125,11 +131,38 @@ public final class NodeRepair {
             }
         }
         var unusedDone = reportDone(reported, notes);
-        refusals().first("").ifPresent(refusal -> {
+        Optional<RaftClientException> kept = trashLeftovers(notes);
+        refusals().first("").or(() -> kept).ifPresent(refusal -> {
             throw refusal;
         });
         awaitAllVoters();
         return result();
+    }
+
+    /** The node reads the catalog before it gives up a copy. */
+    private boolean mayTrashLeftovers() {
+        return !survey.leftovers().isEmpty()
+                && states.containsKey(Groups.CATALOG)
+                && state(Groups.CATALOG).next() == Next.NOTHING;
+    }
+
+    /** Returns the refusal if a copy stays. Its group may only be electing a leader, so a request is repeated. */
+    private Optional<RaftClientException> trashLeftovers(Consumer<String> notes) throws InterruptedException {
+        List<String> left = new ArrayList<>(survey.leftovers());
+        Deadline deadline = Deadline.in(Durations.min(cluster.timeout(), MAX_SETTLING));
+        while (mayTrashLeftovers() && !left.isEmpty() && !deadline.isOver()) {
+            Map<String, String> codes =
+                    RepairSurvey.inBatches(left, group -> code(group, moveAside(survey.port(), group)));
+            List<String> done =
+                    left.stream().filter(group -> "".equals(codes.get(group))).toList();
+            if (left.removeAll(done)) {
+                notes.accept(survey.name() + " has moved its outdated copy of " + DisplayText.listed(done)
+                        + " to the trash");
+            } else {
+                pause();
+            }
+        }
+        return left.isEmpty() ? Optional.empty() : Optional.of(refusals().kept(left, failures));
     }
 
     /** A busy voter may miss one survey, and the result would then say that the cluster tolerates less than it does. */
@@ -151,6 +184,7 @@ public final class NodeRepair {
         states.clear();
         record(survey.all());
         causes.keySet().retainAll(states.keySet());
+        leftovers.addAll(survey.leftovers());
     }
 
     private void read(Collection<String> groups) {
@@ -189,6 +223,8 @@ public final class NodeRepair {
     private List<String> open() {
         return states.keySet().stream()
                 .filter(group -> state(group).next() != Next.NOTHING && !manual.contains(group))
+                // The node replaces the copy of a run-time group only with a catalog that works.
+                .filter(group -> !manual.contains(Groups.CATALOG) || !survey.isRunTime(group))
                 .toList();
     }
 
@@ -241,12 +277,17 @@ public final class NodeRepair {
                 switch (state.next()) {
                     case TRANSFER ->
                         cluster.send(leader.url(), ClientRequest.post("/api/v1/transfer", new JsonObject()));
-                    case MOVE_ASIDE ->
-                        cluster.send(
-                                Endpoint.withoutGroup(node),
-                                ClientRequest.delete("/api/v1/damaged/" + Endpoint.groupName(node)));
+                    case MOVE_ASIDE -> moveAside(Endpoint.withoutGroup(node), Endpoint.groupName(node));
                     default -> cluster.send(leader.url(), change(state, leader));
                 };
+        return code(group, response);
+    }
+
+    private CompletableFuture<?> moveAside(URI port, String group) {
+        return cluster.send(port, ClientRequest.delete("/api/v1/damaged/" + group));
+    }
+
+    private CompletableFuture<String> code(String group, CompletableFuture<?> response) {
         return response.handle((done, failure) -> failure == null ? "" : failed(group, failure));
     }
 
@@ -286,7 +327,8 @@ public final class NodeRepair {
         blocked.removeIf(group -> !BLOCKED.contains(state(group).next()));
         SortedMap<String, Cause> repaired = new TreeMap<>(causes);
         repaired.keySet().removeAll(blocked);
-        return new Repair(
-                survey.name(), repaired, blocked, states.size() - repaired.size() - blocked.size(), tolerates);
+        int sound = states.size() - repaired.size() - blocked.size();
+        leftovers.forEach(group -> repaired.putIfAbsent(group, Cause.DAMAGED));
+        return new Repair(survey.name(), repaired, blocked, sound, tolerates);
     }
 }

@@ -9,12 +9,14 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.doctor.RepairState;
 import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.Advice;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,6 +34,11 @@ final class RepairSurvey {
 
     private final Set<String> runTime = new HashSet<>();
 
+    /** The member's node, if it has groups. */
+    private Optional<Groups.Node> host = Optional.empty();
+
+    private List<String> leftovers = List.of();
+
     /** @param wanted the id, the name or the address of the member */
     RepairSurvey(AdminRequests cluster, String wanted) {
         this.cluster = cluster;
@@ -45,6 +52,16 @@ final class RepairSurvey {
 
     boolean isRunTime(String group) {
         return runTime.contains(group);
+    }
+
+    /** Returns the groups of which {@link #all} has found an outdated copy at the node, which is no member of them. */
+    List<String> leftovers() {
+        return leftovers;
+    }
+
+    /** Returns the port of a node that has {@link #leftovers}. */
+    URI port() {
+        return host.orElseThrow().url();
     }
 
     /** Returns the state in every group of the member; throws if it has none. */
@@ -77,12 +94,16 @@ final class RepairSurvey {
     }
 
     private void findGroups() {
-        List<Group> groups = new GroupRequests(cluster).list().all();
+        GroupRequests requests = new GroupRequests(cluster);
+        Groups listed = requests.list();
+        List<Group> groups = listed.all();
         Groups.Node node = NodeRemoval.findOne(groups, wanted).orElse(null);
         ids.clear();
         if (node == null) {
             return;
         }
+        host = Optional.of(node);
+        leftovers = listed.orphans().isEmpty() ? List.of() : requests.outdatedLeftovers(node.id());
         for (Group group : groups) {
             NodeRemoval.at(group, node.url()).ifPresent(member -> ids.put(group.name(), member.id()));
             if (NodeRemoval.isCreated(group)) {

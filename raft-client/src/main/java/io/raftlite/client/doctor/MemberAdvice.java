@@ -105,7 +105,7 @@ public record MemberAdvice(String group) {
                 : Advice.of("delete its copy: ", prune(id));
     }
 
-    Advice prune(String node) {
+    public Advice prune(String node) {
         return new Advice(
                 "ClusterAdmin.pruneGroup(\"" + group + "\", \"" + node + "\")",
                 "raft-client groups prune " + group + " " + DisplayText.shellQuoted(node));

@@ -116,7 +116,8 @@ public final class CatalogRoutes {
                 group.kind(),
                 group.isFounded(),
                 members,
-                group.move().map(move -> new CatalogResponse.Move(node(state, move.from()), node(state, move.to()))));
+                group.move().map(move -> new CatalogResponse.Move(node(state, move.from()), node(state, move.to()))),
+                group.isFounded() ? OptionalLong.of(group.members().index()) : OptionalLong.empty());
     }
 
     private static CatalogResponse.Entry entry(Catalog.State state, String name) {

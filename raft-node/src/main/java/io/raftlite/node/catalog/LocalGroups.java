@@ -18,8 +18,13 @@ public interface LocalGroups {
      *
      * @param cluster its cluster id
      * @param status empty if it does not run
+     * @param listing empty if the copy comes from the trash or from a release before 1.6, or was recovered, until the catalog lists it
      */
-    record Local(GroupFile file, String cluster, Optional<Status> status) {}
+    record Local(GroupFile file, String cluster, Optional<Status> status, Optional<ListingFile> listing) {
+        public boolean isOutdated() {
+            return listing.filter(ListingFile::isOutdated).isPresent();
+        }
+    }
 
     /**
      * A group of either sort that runs here in its first configuration.
@@ -50,7 +55,10 @@ public interface LocalGroups {
     void permitFounding(String group, boolean isPermitted);
 
     /** Creates the data of a group, and starts it. Blocks briefly: a slow group is {@code busy} until it has started or failed. */
-    void create(GroupEntry group, Birth birth, boolean mayFound) throws IOException;
+    void create(GroupEntry group, Birth birth, boolean mayFound, ListingFile listing) throws IOException;
+
+    /** Stores what the catalog says about a copy, and closes the copy if it is outdated; blocks. Does nothing if it was replaced since. */
+    void mark(String group, Local copy, ListingFile listing) throws IOException;
 
     /** Opens a {@code resumable} group again; blocks like {@link #create}. */
     void resume(String group) throws IOException;

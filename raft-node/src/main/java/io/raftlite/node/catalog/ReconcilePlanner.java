@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * replays the catalog's log passes through states in which a deleted group exists, or a live one is a leftover.
  *
  * <p>Data is deleted only for a {@link Leftover}, never because the catalog lacks a group: it may have been recovered from an old
- * copy. The one exception is a node whose leftovers the catalog has forgotten, because that node was removed.
+ * copy. The exceptions are a node whose leftovers the catalog has forgotten, because that node was removed, and an outdated copy
+ * whose directory a new member needs. Any other copy that the {@link CatalogView} excludes is only closed.
  *
  * <p>Not thread-safe.
  */
@@ -39,7 +40,10 @@ public final class ReconcilePlanner {
     public sealed interface Step {}
 
     /** Creates the data of a group here, and starts it. */
-    public record Start(GroupEntry group, Birth birth, boolean mayFound) implements Step {}
+    public record Start(GroupEntry group, Birth birth, boolean mayFound, ListingFile listing) implements Step {}
+
+    /** Records that the catalog lists a copy, or excludes it. */
+    public record Mark(String group, Local copy, ListingFile listing) implements Step {}
 
     /** Opens a group again that has stopped on a full disk. */
     public record Resume(String group) implements Step {}
@@ -60,10 +64,10 @@ public final class ReconcilePlanner {
     /** The addresses of the nodes that have taken over the log with this id. */
     public record Successors(long logId, Collection<String> ports) {}
 
-    /** Deletes the data of a deleted group for which the catalog has no leftover any more. */
+    /** Deletes the data of a deleted or moved group for which the catalog has no leftover any more. */
     public record Discard(String group) implements Step {}
 
-    /** Closes a group whose name belongs to another one, and keeps its data. */
+    /** Closes a group whose name belongs to another one, and keeps its data. It is not known to be outdated: it may be damaged. */
     public record Stop(String group) implements Step {}
 
     /** Changes the members of a group that this node leads. */
@@ -73,6 +77,7 @@ public final class ReconcilePlanner {
     public record Submit(CatalogCommand command) implements Step {}
 
     private final String clusterName;
+    private final String catalogCluster;
     private final Register self;
 
     /** The groups with this node as a member in {@link #scanned}, because a node plans every second. */
@@ -80,8 +85,10 @@ public final class ReconcilePlanner {
 
     private Catalog.@Nullable State scanned;
 
-    public ReconcilePlanner(String clusterName, Register self) {
+    /** @param catalogCluster the cluster id of the catalog */
+    public ReconcilePlanner(String clusterName, String catalogCluster, Register self) {
         this.clusterName = clusterName;
+        this.catalogCluster = catalogCluster;
         this.self = self;
     }
 
@@ -122,6 +129,7 @@ public final class ReconcilePlanner {
         // Do not start a group while a leftover with its name is unconfirmed: resolving that would delete the new data.
         // A busy group gets no step at all: a leftover could be confirmed while its data is being created.
         Set<String> blocked = new HashSet<>(groups.busy());
+        CatalogView view = CatalogView.of(state, catalogCluster, catalog.configuration(), self.node());
         for (Leftover leftover : state.leftovers()) {
             if (leftover.node().equals(self.node()) && !groups.busy().contains(leftover.group())) {
                 resolve(state, catalog.configuration(), leftover, locals).ifPresent(step -> {
@@ -130,11 +138,20 @@ public final class ReconcilePlanner {
                 });
             }
         }
+        locals.forEach((name, local) -> {
+            if (!groups.busy().contains(name) && judge(state, view, name, local, steps)) {
+                blocked.add(name);
+            }
+        });
         for (GroupEntry group : ownGroups(state)) {
             if (!locals.containsKey(group.name()) && !blocked.contains(group.name())) {
                 boolean mayFound =
                         group.firstIndex() != GroupEntry.FROM_BACKUP && FoundingPlanner.mayFound(state, group, true);
-                steps.add(new Start(group, birth(group), mayFound));
+                steps.add(new Start(
+                        group,
+                        birth(group),
+                        mayFound,
+                        view.listed(group.id(), group.members().cluster())));
             }
         }
         for (String name : groups.resumable()) {
@@ -164,6 +181,38 @@ public final class ReconcilePlanner {
             }
         });
         return steps;
+    }
+
+    /** Adds the step that follows from what the catalog says about a copy, and returns whether the copy is outdated. */
+    private boolean judge(Catalog.State state, CatalogView view, String name, Local local, List<Step> steps) {
+        Optional<GroupEntry> own =
+                state.group(name).filter(group -> group.members().has(self.node()));
+        if (local.isOutdated()) {
+            own.filter(group -> isReplacedBy(group, local)).ifPresent(group -> steps.add(new Discard(name)));
+            return true;
+        }
+        if (view.excludes(name, local)) {
+            steps.add(new Mark(name, local, view.outdated(local)));
+            return true;
+        }
+        if (local.listing().filter(file -> file.catalog().equals(view.log())).isEmpty()) {
+            own.filter(group -> group.id().equals(local.file().id())
+                            && group.members().cluster().equals(local.cluster()))
+                    .ifPresent(group -> steps.add(new Mark(name, local, view.listed(group.id(), local.cluster()))));
+        }
+        return false;
+    }
+
+    /**
+     * Returns whether an outdated copy must give way to an empty one, so that a create or a move does not wait for an operator. A voter's
+     * copy may be the last one of its group, and so may a copy that this catalog is not known to have listed.
+     */
+    private boolean isReplacedBy(GroupEntry group, Local local) {
+        if (!group.id().equals(local.file().id())) {
+            return local.listing().orElseThrow().index() > 0;
+        }
+        return group.members().cluster().equals(local.cluster())
+                && !group.members().voters().contains(self.node());
     }
 
     private static boolean isListed(Catalog.State state, String name, Local local) {
@@ -223,7 +272,9 @@ public final class ReconcilePlanner {
                             ? new Submit(new CatalogCommand.Shrunk(leftover, quorum))
                             : new Drop(leftover, Optional.empty()));
         }
-        if (isLeftOutByRecovery(state, leftover, local)
+        // An outdated copy is closed, so its log cannot be compared with that of its successors.
+        if ((local.isOutdated() && isListed(state, leftover.group(), local))
+                || isLeftOutByRecovery(state, leftover, local)
                 || state.group(leftover.group())
                         .filter(group -> awaitsReport(group, local, nodes))
                         .isPresent()) {

@@ -85,7 +85,9 @@ public final class Reconciler {
                     "start",
                     start.group().name(),
                     failed,
-                    () -> groups.create(start.group(), start.birth(), start.mayFound()));
+                    () -> groups.create(start.group(), start.birth(), start.mayFound(), start.listing()));
+        } else if (step instanceof ReconcilePlanner.Mark mark) {
+            attempt("mark", mark.group(), failed, () -> groups.mark(mark.group(), mark.copy(), mark.listing()));
         } else if (step instanceof ReconcilePlanner.Resume resume) {
             attempt("resume", resume.group(), failed, () -> groups.resume(resume.group()));
         } else if (step instanceof ReconcilePlanner.Discard discard) {

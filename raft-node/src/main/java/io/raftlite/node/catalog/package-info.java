@@ -11,6 +11,7 @@
  *   {@link FoundingPlanner}   which of its groups may found a log
  *   {@link Reconciler}        does that, with the node's {@link LocalGroups}
  *   {@link GroupFile}         lets a node reopen a group without the catalog
+ *   {@link CatalogView}       which copies are outdated, by the catalog and their {@link ListingFile}
  * </pre>
  *
  * <p>The configuration in a group's own log decides who its members are. The catalog only follows: the group's leader reports it.

@@ -2,14 +2,15 @@ package io.raftlite.node.cluster;
 
 import io.raftlite.Status;
 import io.raftlite.node.RaftGroups;
+import io.raftlite.node.catalog.CatalogView;
 import io.raftlite.node.members.PeerApiClient;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,22 +20,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks the other nodes which groups exist, for a node whose own copy of the catalog cannot say that: it has just started, or it was
- * removed and gets no more entries. Such a node may have a majority of a group that was deleted, and whose name is in use again.
+ * removed or rolled back, and gets no more entries. Such a node may have a majority of a group that was deleted, or has moved.
  */
 final class CatalogProbe {
     /**
-     * The groups in a copy of the catalog that has seen the creation of all groups at this node.
+     * The groups in another node's copy of the catalog.
      *
-     * @param ids the id of each group, by its name
      * @param isRemoved whether this node is no member any more, so that no leftover tells it of a delete
      */
-    record Listing(Map<String, String> ids, boolean isRemoved) {
+    record Listing(CatalogView view, boolean isRemoved) {
         boolean has(String group, String id) {
-            return id.equals(ids.get(group));
+            return view.groups()
+                    .apply(group)
+                    .filter(listed -> listed.id().equals(id))
+                    .isPresent();
         }
 
         boolean hasOther(String group, String id) {
-            return ids.containsKey(group) && !has(group, id);
+            return view.isComplete() && view.groups().apply(group).isPresent() && !has(group, id);
         }
     }
 
@@ -50,13 +53,16 @@ final class CatalogProbe {
     }
 
     /**
-     * Asks all other members at once, and then their leader; blocks for a few seconds at most. Empty if none responds that knows enough.
+     * Asks all other members at once, and then their leader; blocks for a few seconds at most. Empty if none responds.
      *
      * @param own the status of the catalog's group at this node
      * @param cluster that group's cluster id
+     * @param contacts further members to ask
      */
-    Optional<Listing> ask(Status own, String cluster) {
-        List<String> known = PeerApiClient.others(own);
+    Optional<Listing> ask(Status own, String cluster, List<String> contacts) {
+        List<String> known = Stream.concat(PeerApiClient.others(own).stream(), contacts.stream())
+                .distinct()
+                .toList();
         List<PeerReport> reports = ask(known);
         // The leader may have joined after this node was removed.
         List<String> leaders = reports.stream()
@@ -64,11 +70,19 @@ final class CatalogProbe {
                 .filter(leader -> !known.contains(leader))
                 .distinct()
                 .toList();
-        return Stream.concat(reports.stream(), ask(leaders).stream())
-                .filter(report -> report.status().clusterId().equals(cluster) && isSameLog(report, own))
+        List<PeerReport> members = Stream.concat(reports.stream(), ask(leaders).stream())
+                .filter(report -> report.status().clusterId().equals(cluster))
+                .filter(report -> report.status().conditions().stream()
+                        .noneMatch(condition -> condition.is(ConditionCode.OUTDATED)))
+                .toList();
+        Optional<PeerReport> current = members.stream()
+                .filter(report -> isSameLog(report, own))
                 .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
-                .max(Comparator.comparingLong(CatalogProbe::applied).thenComparing(report -> showsRemoval(report, own)))
-                .flatMap(report -> list(report, showsRemoval(report, own)));
+                .max(Comparator.comparingLong(CatalogProbe::applied)
+                        .thenComparing(report -> showsRemoval(report, own)));
+        // A member that lacks entries of this copy can still judge the groups whose listing it has seen.
+        return current.or(() -> members.stream().max(Comparator.comparingLong(CatalogProbe::applied)))
+                .flatMap(report -> list(report, own, current.isPresent()));
     }
 
     private List<PeerReport> ask(List<String> members) {
@@ -106,16 +120,22 @@ final class CatalogProbe {
                         || report.status().role().equals("leader"));
     }
 
-    private Optional<Listing> list(PeerReport member, boolean isRemoved) {
+    private Optional<Listing> list(PeerReport member, Status own, boolean isCurrent) {
         try {
-            Map<String, String> ids = new HashMap<>();
-            peers.catalog(member.member(), LIST_TIMEOUT).groups().forEach(group -> ids.put(group.name(), group.id()));
+            StatusResponse status = member.status();
+            CatalogView view = CatalogView.of(
+                    peers.catalog(member.member(), LIST_TIMEOUT),
+                    CatalogView.log(status.clusterId(), status.recoveries(), status.logId()),
+                    isCurrent && status.recoveries() == 0,
+                    own.self().value());
             // A member that has restarted since its status may list the groups of an earlier index.
             boolean isSameStart = peers.status(member.member())
                     .status()
                     .startId()
                     .equals(member.status().startId());
-            return isSameStart ? Optional.of(new Listing(ids, isRemoved)) : Optional.empty();
+            return isSameStart
+                    ? Optional.of(new Listing(view, isCurrent && showsRemoval(member, own)))
+                    : Optional.empty();
         } catch (IOException | RuntimeException failure) {
             logger.debug("[GROUP] {} does not list the groups", member.member(), failure);
             return Optional.empty();

@@ -12,6 +12,7 @@ import io.raftlite.node.config.GroupConfigs;
 import io.raftlite.node.engine.EngineBootstrap;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.host.NodeHost;
+import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs the member of the catalog's own group at this node. */
 public final class CatalogReplica implements CatalogGroup {
@@ -78,6 +80,17 @@ public final class CatalogReplica implements CatalogGroup {
 
     String clusterName() {
         return clusterName;
+    }
+
+    /** Returns addresses of other members that need not be in this copy's configuration, which may be old or empty. */
+    List<String> contacts() {
+        Stream<String> configured = Stream.concat(config.members().values().stream(), config.join().stream())
+                .filter(port -> !port.equals(config.members().get(config.self())))
+                .map(port -> Addresses.inGroup(port, Catalog.NAME).toString());
+        return Stream.concat(
+                        catalog.engine().bootstrap().lastCaller().stream(),
+                        status().configuration().members().isEmpty() ? configured : Stream.empty())
+                .toList();
     }
 
     void startSnapshots() {

@@ -1,10 +1,13 @@
 package io.raftlite.node.cluster;
 
 import io.raftlite.RaftException.Rejected;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupEntry;
+import io.raftlite.node.catalog.ListingFile;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupsResponse.Fault;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse;
@@ -16,9 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
-/** Says which copies of groups at this node need a repair or have failed to open, and moves a damaged one aside. Thread-safe. */
+/** Says which copies of groups at this node need a repair or have failed to open, and moves a damaged or outdated one aside. Thread-safe. */
 public final class DamagedCopies {
+    static final Condition OUTDATED = Condition.of(
+            ConditionCode.OUTDATED,
+            "the catalog shows that this copy is from before a delete or a change of members",
+            true);
 
     private final NodeHost host;
     private final HostedGroups groups;
@@ -33,6 +41,7 @@ public final class DamagedCopies {
     /** Returns what keeps a copy from serving until somebody acts. Does not block. */
     Optional<Condition> fault(String group) {
         return managed.flatMap(own -> own.damageOfGroupFile(group))
+                .or(() -> managed.filter(own -> own.isOutdated(group)).map(own -> OUTDATED))
                 .or(() -> groups.find(group).flatMap(copy -> copy.conditions().needsRepair()))
                 .or(() -> groups.failure(group));
     }
@@ -49,15 +58,23 @@ public final class DamagedCopies {
     }
 
     /**
-     * Moves the damaged copy of a run-time group to the trash, and returns whether there was one. The node then starts the group empty.
-     * It asks the leader first: until the others have barred this member, its copy may be the last one with an entry. Blocks.
+     * Moves the damaged or outdated copy of a run-time group to the trash, and returns whether there was one. A member then starts empty.
+     * It asks the leader first: until the others have barred or removed this member, its copy may be the last one with an entry. Blocks.
      */
     boolean moveAside(String name) {
         if (fault(name).filter(Condition::isDamage).isEmpty()) {
             return false;
         }
         ManagedGroups own = managed.orElseThrow(() -> notRunTime(name));
-        GroupEntry group = own.catalog().state().group(name).orElseThrow(() -> notRunTime(name));
+        Optional<ListingFile> outdated = own.listing(name).filter(ListingFile::isOutdated);
+        // This node's copy of the catalog may be as old as the outdated copy.
+        Catalog.State state = outdated.isPresent()
+                ? own.catalog().read().join()
+                : own.catalog().state();
+        GroupEntry group = state.group(name).orElse(null);
+        if (group == null && outdated.isEmpty()) {
+            throw notRunTime(name);
+        }
         String self = own.catalog().status().self().value();
         try {
             // The checks run while nothing else opens or deletes the group, so a late request cannot hit its next copy.
@@ -65,7 +82,14 @@ public final class DamagedCopies {
                 if (fault(name).filter(Condition::isDamage).isEmpty()) {
                     return false;
                 }
-                requireBarred(group, self);
+                if (outdated.isPresent() && !outdated.equals(own.listing(name))) {
+                    return false;
+                }
+                if (group != null && (outdated.isEmpty() || group.members().has(self))) {
+                    requireBarred(group, self);
+                } else if (group != null && group.id().equals(outdated.get().group())) {
+                    requireSuccessor(group, outdated.get(), self);
+                }
                 return true;
             });
         } catch (IOException failure) {
@@ -80,12 +104,27 @@ public final class DamagedCopies {
                         + " only when it starts, so it cannot replace its copy while it runs");
     }
 
-    private void requireBarred(GroupEntry group, String self) {
-        boolean isBarred = group.members().addresses().entrySet().stream()
+    private Stream<StatusResponse> askOthers(GroupEntry group, String self) {
+        return group.members().addresses().entrySet().stream()
                 .filter(node -> !node.getKey().equals(self))
                 .map(node -> Addresses.inGroup(URI.create(node.getValue()), group.name()))
                 .flatMap(member -> host.security().peers().tryStatus(member.toString()).stream())
-                .map(PeerReport::status)
+                .map(PeerReport::status);
+    }
+
+    /** An outdated copy may be all that is left of its group, or have writes that a recovery of the group lacks. */
+    private void requireSuccessor(GroupEntry group, ListingFile copy, String self) {
+        if (askOthers(group, self)
+                .noneMatch(status ->
+                        status.role().equals("leader") && status.clusterId().equals(copy.cluster()))) {
+            throw new Rejected(
+                    Rejected.Reason.CONFLICT,
+                    group.name() + " has no leader, or was recovered without this copy, so the copy stays");
+        }
+    }
+
+    private void requireBarred(GroupEntry group, String self) {
+        boolean isBarred = askOthers(group, self)
                 .anyMatch(status -> status.clusterId().equals(group.members().cluster()) && hasBarred(status, self));
         if (!isBarred) {
             throw new Rejected(

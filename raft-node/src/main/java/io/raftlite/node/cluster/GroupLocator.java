@@ -203,10 +203,18 @@ public final class GroupLocator {
                         own -> !own.catalog().state().nodesWithFixed(group).isEmpty())
                 .isPresent();
         Collection<String> ports = catalog.flatMap(own -> own.catalog().state().group(group))
-                .map(listed -> listed.members().addresses().values())
+                .map(this::hosts)
                 .orElseGet(() -> hasOnlyCatalog() && !isFixed ? List.of() : nodes());
         String self = Addresses.port(host.config().advertise().toString());
         return ports.stream().filter(port -> !port.equals(self)).toList();
+    }
+
+    /** A catalog that still lists an outdated copy may be as old as that copy, so any node may have the group. */
+    private Collection<String> hosts(GroupEntry group) {
+        boolean isStale = catalog.filter(own -> own.isOutdated(group.name())
+                        && own.isListed(own.catalog().state(), group.name()))
+                .isPresent();
+        return isStale ? nodes() : group.members().addresses().values();
     }
 
     private boolean hasOnlyCatalog() {
@@ -252,8 +260,7 @@ public final class GroupLocator {
             String group, boolean isCatalogCurrent, Optional<Condition> cause, ResponseContext pages) {
         Optional<GroupEntry> listed =
                 catalog.flatMap(own -> own.catalog().state().group(group));
-        Collection<String> ports =
-                listed.isPresent() ? listed.get().members().addresses().values() : nodes();
+        Collection<String> ports = listed.map(this::hosts).orElseGet(this::nodes);
         String presence;
         if (listed.isPresent() || !isCatalogCurrent || mayStart(group)) {
             presence = "possible";
@@ -279,6 +286,8 @@ public final class GroupLocator {
                 || System.nanoTime() - openedNanos < OPENING_NANOS
                 || groups.all().isEmpty()
                 || groups.find(group).isPresent()
-                || (!config.inMemory() && Files.exists(GroupsDirectory.of(config.data(), group)));
+                || (!config.inMemory()
+                        && catalog.filter(own -> own.isOutdated(group)).isEmpty()
+                        && Files.exists(GroupsDirectory.of(config.data(), group)));
     }
 }

@@ -5,6 +5,7 @@ import io.raftlite.Status;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.catalog.Catalog;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.members.MemberRegistration;
 import io.raftlite.protocol.StatusResponse.Condition;
@@ -49,8 +50,11 @@ public final class GroupReadiness {
         }
         managed.ifPresent(own -> {
             Catalog.State state = own.catalog().state();
-            state.groups().keySet().stream()
-                    .filter(name -> own.isListed(state, name))
+            String self = own.catalog().status().self().value();
+            names.removeIf(own::isOutdated);
+            state.groups().values().stream()
+                    .filter(group -> group.members().has(self))
+                    .map(GroupEntry::name)
                     .forEach(names::add);
         });
         names.removeIf(counts.negate());
@@ -69,6 +73,7 @@ public final class GroupReadiness {
                 .map(group -> MemberRegistration.isRemoved(group.status()) && !name.equals(Catalog.NAME)
                         ? ""
                         : group.obstacle())
+                .or(() -> managed.filter(own -> own.isOutdated(name)).map(own -> DamagedCopies.OUTDATED.detail()))
                 .or(() -> groups.failure(name).map(Condition::detail))
                 .orElse("the node has not opened it");
         return reason.isEmpty() ? "" : name + ": " + reason;
@@ -114,7 +119,9 @@ public final class GroupReadiness {
         if (groups.find(name).isEmpty() && catalog.isEmpty()) {
             return false;
         }
-        if (!isLeftover(name, own -> own.catalog().read().join())) {
+        // An outdated copy has its proof, also while this node cannot read the catalog.
+        if (catalog.filter(own -> own.isOutdated(name)).isEmpty()
+                && !isLeftover(name, own -> own.catalog().read().join())) {
             throw new RaftException.Rejected(
                     RaftException.Rejected.Reason.INVALID_CHANGE,
                     config.name() + " is a member of the group " + name

@@ -19,6 +19,7 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.catalog.GroupFile;
+import io.raftlite.node.catalog.ListingFile;
 import io.raftlite.node.catalog.LocalGroups;
 import io.raftlite.node.catalog.LocalGroups.Founder;
 import io.raftlite.node.catalog.LocalGroups.Local;
@@ -88,6 +89,7 @@ public final class ManagedGroups implements LocalGroups {
     private final Map<String, Kind> kinds;
     private final BiConsumer<String, RaftNode> onStart;
     private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Map<String, ListingFile> listings = new ConcurrentHashMap<>();
 
     /** The fixed groups that had data here at the start; the program may start them much later, or never. */
     private final Set<String> fixedOnDisk = ConcurrentHashMap.newKeySet();
@@ -123,8 +125,10 @@ public final class ManagedGroups implements LocalGroups {
         Map<String, Birth> births = readDirectories();
         CatalogProbe probe = new CatalogProbe(host.security().peers(), host.background());
         String cluster = catalog.group().report().cluster();
-        RemovalMonitor removal =
-                new RemovalMonitor(config.name(), catalog, this, () -> probe.ask(catalog.status(), cluster));
+        RemovalMonitor removal = new RemovalMonitor(
+                config.name(), catalog, this, () -> probe.ask(catalog.status(), cluster, catalog.contacts()));
+        births.keySet().stream().filter(this::isOutdated).forEach(this::logOutdated);
+        births.keySet().removeIf(this::isOutdated);
         births.keySet().removeAll(removal.check());
         births.forEach((name, birth) -> {
             try {
@@ -137,8 +141,8 @@ public final class ManagedGroups implements LocalGroups {
         CatalogCommand.Register self = new CatalogCommand.Register(
                         catalog.status().self().value(), config.name(), new TreeSet<>(kinds.keySet()))
                 .inZone(config.settings().zone());
-        ReconcilePlanner plan =
-                new ReconcilePlanner(catalog.clusterName(), config.settings().isStandby() ? self.asStandby() : self);
+        ReconcilePlanner plan = new ReconcilePlanner(
+                catalog.clusterName(), cluster, config.settings().isStandby() ? self.asStandby() : self);
         Reconciler reconciler = new Reconciler(config.name(), plan, catalog, this);
         task = host.checks()
                 .add(
@@ -195,7 +199,7 @@ public final class ManagedGroups implements LocalGroups {
     public void resume(String group) throws IOException {
         opener.open(group, () -> {
             // Another thread may have deleted the group since the step was planned.
-            if (retries.isDue(group)) {
+            if (retries.isDue(group) && !isOutdated(group)) {
                 closeHalted(group);
                 reopen(group, () -> DataDirectory.birth(directory(group))
                         .orElseThrow(() -> new IOException("its data is gone from " + directory(group))));
@@ -256,6 +260,7 @@ public final class ManagedGroups implements LocalGroups {
                 Optional<GroupFile> file = GroupFile.read(directory(name));
                 Optional<Birth> birth = DataDirectory.birth(directory(name));
                 if (birth.isPresent() && file.isPresent()) {
+                    ListingFile.read(directory(name)).ifPresent(listing -> listings.put(name, listing));
                     known.put(name, new Known(file.get(), birth.get().cluster()));
                     births.put(name, birth.get());
                 } else if (birth.isPresent() && !name.equals(Catalog.NAME)) {
@@ -485,6 +490,57 @@ public final class ManagedGroups implements LocalGroups {
     }
 
     @Override
+    public void mark(String group, Local copy, ListingFile listing) throws IOException {
+        opener.exclusively(group, () -> {
+            if (!new Known(copy.file(), copy.cluster()).equals(known.get(group))
+                    || !listing(group).equals(copy.listing())) {
+                return;
+            }
+            if (listing.isOutdated()) {
+                groups.abandon(group);
+            }
+            listings.put(group, listing);
+            store(group, listing);
+            if (listing.isOutdated()) {
+                // Requests then take the way of those for any group that runs elsewhere.
+                groups.forget(group);
+                logOutdated(group);
+                wake();
+            }
+        });
+    }
+
+    /** A full disk must neither stop a sound copy, nor keep an outdated one running. The next start judges the copy again. */
+    private void store(String group, ListingFile listing) {
+        try {
+            if (!config.inMemory()) {
+                listing.write(directory(group));
+            }
+        } catch (IOException failure) {
+            logger.warn("{} [GROUP] cannot store the listing of {}: {}", config.name(), group, failure.toString());
+        }
+    }
+
+    private void logOutdated(String group) {
+        logger.warn(
+                "{} [GROUP] does not serve its copy of the group {}, and keeps the data: {}; run: raft-client doctor",
+                config.name(),
+                group,
+                DamagedCopies.OUTDATED.detail());
+    }
+
+    Optional<ListingFile> listing(String group) {
+        Known copy = known.get(group);
+        return Optional.ofNullable(listings.get(group))
+                .filter(listing -> copy != null && listing.isOf(copy.file.id(), copy.cluster));
+    }
+
+    /** Returns whether the catalog has excluded this node's copy of a group, which is closed for that reason. */
+    boolean isOutdated(String group) {
+        return listing(group).filter(ListingFile::isOutdated).isPresent();
+    }
+
+    @Override
     public OptionalLong logIdAt(String port, String group) {
         try {
             String member = Addresses.inGroup(URI.create(port), group).toString();
@@ -503,7 +559,8 @@ public final class ManagedGroups implements LocalGroups {
                 group.cluster,
                 groups.find(name)
                         .filter(node -> !node.isStopping())
-                        .map(node -> node.engine().monitor().published()));
+                        .map(node -> node.engine().monitor().published()),
+                listing(name));
     }
 
     /**
@@ -523,14 +580,16 @@ public final class ManagedGroups implements LocalGroups {
     }
 
     @Override
-    public void create(GroupEntry group, Birth birth, boolean mayFound) throws IOException {
+    public void create(GroupEntry group, Birth birth, boolean mayFound, ListingFile listing) throws IOException {
         opener.open(group.name(), () -> {
+            listings.put(group.name(), listing);
             try {
                 create(group, birth);
             } catch (IOException | RuntimeException failure) {
                 groups.failed(group.name(), failure);
                 throw new IOException(reason(failure), failure);
             }
+            store(group.name(), listing);
             permitFounding(group.name(), mayFound);
         });
     }
@@ -580,7 +639,7 @@ public final class ManagedGroups implements LocalGroups {
                 .map(group -> Condition.of(ConditionCode.DATA_DAMAGED, wrongGroupFile(name), true));
     }
 
-    /** Moves the data of a group to the trash if a condition holds, and returns whether it does. The group is then started empty. */
+    /** Moves the data of a group to the trash if a condition holds, and returns whether it does. A member then starts the group empty. */
     boolean moveAside(String group, BooleanSupplier condition) throws IOException {
         AtomicBoolean isMoved = new AtomicBoolean();
         opener.exclusively(group, () -> {
@@ -588,7 +647,7 @@ public final class ManagedGroups implements LocalGroups {
                 closeHalted(group);
                 moveToTrash(group);
                 isMoved.set(true);
-                logger.info("{} [GROUP] has moved its damaged copy of the group {} aside", config.name(), group);
+                logger.info("{} [GROUP] has moved its copy of the group {} aside", config.name(), group);
             }
         });
         wake();
@@ -603,6 +662,9 @@ public final class ManagedGroups implements LocalGroups {
     private void discard(String group) throws IOException {
         lateFailures.remove(group);
         groups.forgetFailure(group);
+        if (!has(group)) {
+            listings.remove(group);
+        }
         if (has(group) || (!config.inMemory() && GroupFile.exists(directory(group)))) {
             moveToTrash(group);
             logger.info("{} [GROUP] has deleted its data of the group {}", config.name(), group);
@@ -616,6 +678,7 @@ public final class ManagedGroups implements LocalGroups {
             throw new IOException(failure.getMessage(), failure);
         }
         known.remove(group);
+        listings.remove(group);
         fixedOnDisk.remove(group);
         retries.deleted(group);
     }

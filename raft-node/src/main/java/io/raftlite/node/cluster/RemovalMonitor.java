@@ -2,6 +2,7 @@ package io.raftlite.node.cluster;
 
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.catalog.CatalogGroup;
+import io.raftlite.node.catalog.CatalogView;
 import io.raftlite.node.catalog.LocalGroups;
 import io.raftlite.node.catalog.LocalGroups.Local;
 import java.io.IOException;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a node from serving groups that were deleted while it was away or removed, by what a {@link CatalogProbe} finds. A removed
  * node gets no leftover for such a group, so it deletes the group here. A recovered catalog may lack a group that was not deleted, so
- * then the group only stops. The checks block.
+ * then the group only stops. It also closes outdated copies, because a node that was rolled back may be unable to read its own copy of
+ * the catalog. The checks block.
  */
 final class RemovalMonitor {
     private static final Logger logger = LoggerFactory.getLogger(RaftGroups.class);
@@ -37,7 +39,7 @@ final class RemovalMonitor {
         this.probe = probe;
     }
 
-    /** Returns whether {@link #check} is of use: a node that no leader of the catalog contacts may have been removed. */
+    /** Returns whether {@link #check} is of use: a node that no leader of the catalog contacts may have been removed, or be refused. */
     boolean isDue() {
         return catalog.status().leader().isNone() && System.nanoTime() - checkedNanos >= PERIOD_NANOS;
     }
@@ -61,11 +63,22 @@ final class RemovalMonitor {
             if (listing.get().isRemoved() && !listing.get().has(group, id)) {
                 barred.add(group);
                 giveUp(group, local, isRecovered);
-            } else if (!isRecovered && listing.get().hasOther(group, id)) {
+            } else if (!local.isOutdated() && listing.get().view().excludes(group, local)) {
+                barred.add(group);
+                markOutdated(group, local, listing.get().view());
+            } else if (listing.get().hasOther(group, id)) {
                 barred.add(group);
             }
         });
         return barred;
+    }
+
+    private void markOutdated(String group, Local local, CatalogView view) {
+        try {
+            groups.mark(group, local, view.outdated(local));
+        } catch (IOException failure) {
+            logger.warn("{} [GROUP] cannot close the outdated group {}: {}", name, group, failure.getMessage());
+        }
     }
 
     private void giveUp(String group, Local local, boolean keepsData) {

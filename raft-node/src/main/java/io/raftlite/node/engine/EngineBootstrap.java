@@ -17,6 +17,7 @@ import io.raftlite.node.http.Addresses;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.protocol.BackupHeader;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,8 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
     private volatile boolean isListedAtAll;
     private volatile boolean isRefused;
     private volatile @Nullable Decision decision;
+
+    private volatile Optional<String> lastCaller = Optional.empty();
 
     EngineBootstrap(
             EngineHost host,
@@ -112,6 +115,11 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         return isRefused;
     }
 
+    /** Returns the address of the last member of this cluster that has called. An old copy may know no other. */
+    public Optional<String> lastCaller() {
+        return lastCaller;
+    }
+
     public boolean isPermitted() {
         return isPermitted;
     }
@@ -134,6 +142,9 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
 
     @Override
     public void onCall(NodeId caller, Evidence evidence) {
+        if (evidence.isOfSameCluster() && !evidence.address().isEmpty()) {
+            lastCaller = Optional.of(evidence.address());
+        }
         loop.execute(() -> member().onCall(caller, evidence));
         if (evidence.knowsOtherDisk()
                 && !evidence.hasLeader()

@@ -3,8 +3,10 @@ package io.raftlite.node.recovery;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.GroupFile;
+import io.raftlite.node.catalog.ListingFile;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
+import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineGroups;
 import java.io.IOException;
@@ -53,7 +55,7 @@ final class SurvivorReporter {
                 .ifPresentOrElse(
                         copies::add, () -> unavailable.add(unavailable(name, "the copy is busy or stopping"))));
         onDisk().stream()
-                .filter(name -> !asked.containsKey(name))
+                .filter(name -> !asked.containsKey(name) && !isOutdated(name))
                 .forEach(name -> unavailable.add(
                         unavailable(name, "the copy in " + directory(name) + " has halted or was not started")));
 
@@ -127,6 +129,19 @@ final class SurvivorReporter {
                     : GroupFile.read(directory(group)).map(GroupFile::id).orElse("");
         } catch (IOException damaged) {
             return "";
+        }
+    }
+
+    /** The node never starts a copy that the catalog has excluded, so a plan must not wait for it. */
+    private boolean isOutdated(String group) {
+        try {
+            Optional<ListingFile> listing = ListingFile.read(directory(group)).filter(ListingFile::isOutdated);
+            return listing.isPresent()
+                    && DataDirectory.birth(directory(group))
+                            .filter(birth -> listing.get().isOf(groupId(group), birth.cluster()))
+                            .isPresent();
+        } catch (IOException damaged) {
+            return false;
         }
     }
 

@@ -14,6 +14,7 @@ final class FakeCopy {
     static final String GROUP = "orders";
     static final long LOG_ID = 7;
     static final long COMMIT_INDEX = 20;
+    static final String CATALOG_LOG = CatalogView.log("catalog", 0, 0);
 
     private Configuration members;
     private long configurationIndex;
@@ -22,6 +23,8 @@ final class FakeCopy {
     private long firstIndex = 1;
     private long lastIndex = COMMIT_INDEX + 1;
     private long logId = LOG_ID;
+    private long listedIndex;
+    private boolean isOutdated;
     private boolean isLeader;
     private boolean isRunning = true;
     private Optional<GroupEntry.Move> move = Optional.empty();
@@ -59,6 +62,17 @@ final class FakeCopy {
     FakeCopy firstIndex(long index) {
         firstIndex = index;
         return this;
+    }
+
+    /** Gives the copy a listing file, with this index of the catalog. */
+    FakeCopy listedAt(long index) {
+        listedIndex = index;
+        return this;
+    }
+
+    FakeCopy outdated() {
+        isOutdated = true;
+        return stopped();
     }
 
     FakeCopy empty() {
@@ -101,7 +115,11 @@ final class FakeCopy {
 
     Local local() {
         return new Local(
-                new GroupFile(id, "store", firstIndex), cluster, isRunning ? Optional.of(status()) : Optional.empty());
+                new GroupFile(id, "store", firstIndex),
+                cluster,
+                isRunning ? Optional.of(status()) : Optional.empty(),
+                Optional.of(new ListingFile(id, cluster, CATALOG_LOG, listedIndex, isOutdated))
+                        .filter(file -> listedIndex > 0 || isOutdated));
     }
 
     Status status() {

@@ -25,6 +25,7 @@ import io.raftlite.node.catalog.LocalGroups.Inventory;
 import io.raftlite.node.catalog.ReconcilePlanner.Change;
 import io.raftlite.node.catalog.ReconcilePlanner.Discard;
 import io.raftlite.node.catalog.ReconcilePlanner.Drop;
+import io.raftlite.node.catalog.ReconcilePlanner.Mark;
 import io.raftlite.node.catalog.ReconcilePlanner.Permit;
 import io.raftlite.node.catalog.ReconcilePlanner.Resume;
 import io.raftlite.node.catalog.ReconcilePlanner.Start;
@@ -48,7 +49,7 @@ class ReconcilePlannerTest {
     private static final NodeId D = NodeId.of("D");
     private static final Add ADD_D = new Add(D, "http://d:1/groups/orders", false);
 
-    private final ReconcilePlanner planner = new ReconcilePlanner("raft", register("A"));
+    private final ReconcilePlanner planner = new ReconcilePlanner("raft", "catalog", register("A"));
     private final Inventory here =
             new Inventory(new TreeMap<>(), new TreeSet<>(), new ArrayList<>(), new TreeSet<>(), new TreeSet<>());
     private final Catalog.State state = new Catalog.State(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), 9, 0);
@@ -399,12 +400,117 @@ class ReconcilePlannerTest {
         assertThat(steps()).isEmpty();
     }
 
+    @Test
+    void a_listed_copy_gets_a_listing_file_once_for_each_log_of_the_catalog() {
+        list(copy("ABC"));
+        here.created().put(GROUP, copy("ABC").local());
+        assertThat(allSteps())
+                .containsExactly(new Mark(
+                        GROUP, copy("ABC").local(), new ListingFile("id", "cluster", FakeCopy.CATALOG_LOG, 9, false)));
+
+        here.created().put(GROUP, copy("ABC").listedAt(3).local());
+        assertThat(allSteps()).isEmpty();
+
+        catalog.recovered();
+        assertThat(allSteps()).singleElement().isInstanceOf(Mark.class);
+    }
+
+    @Test
+    void an_old_copy_of_a_deleted_group_is_outdated_and_not_reported_unlike_one_from_the_trash() {
+        assertThat(stepsWith(copy("A").cluster("id").leading().listedAt(3)))
+                .singleElement()
+                .isInstanceOf(Mark.class);
+        assertThat(stepsWith(copy("A").cluster("id").leading())).singleElement().isInstanceOf(Submit.class);
+    }
+
+    @Test
+    void a_catalog_that_lags_or_was_recovered_since_excludes_nothing() {
+        list(copy("B").at(12));
+        assertThat(isExcluded(copy("A").listedAt(9))).isTrue();
+        assertThat(isExcluded(copy("A").listedAt(10))).isFalse();
+
+        catalog.recovered();
+        assertThat(isExcluded(copy("A").listedAt(9))).isFalse();
+        assertThat(isExcluded(copy("A").cluster("id"))).isFalse();
+    }
+
+    @Test
+    void a_copy_without_a_listing_file_is_excluded_by_a_move_or_another_id_unless_it_was_recovered() {
+        for (FakeCopy listed : List.of(copy("B").at(12), copy("ABC").id("other"))) {
+            list(listed);
+
+            assertThat(isExcluded(copy("A").cluster("id"))).isTrue();
+            assertThat(isExcluded(copy("A").recovered())).isFalse();
+        }
+    }
+
+    @Test
+    void a_higher_index_saves_a_moved_copy_only_beside_a_listed_voter() {
+        list(copy("BC").at(12));
+
+        assertThat(isExcluded(copy("ABC").at(11).listedAt(3))).isTrue();
+        assertThat(isExcluded(copy("aBC").at(13).listedAt(3))).isFalse();
+        assertThat(isExcluded(copy("Ad").at(13).leading().listedAt(3))).isTrue();
+    }
+
+    @Test
+    void a_member_is_outdated_only_if_it_leads_alone_in_an_earlier_configuration() {
+        list(copy("A").at(12));
+
+        assertThat(isExcluded(copy("Ab").leading().listedAt(3))).isTrue();
+        assertThat(List.of(
+                        copy("A"),
+                        copy("AB").leading(),
+                        copy("B").leading(),
+                        copy("A").joint().leading(),
+                        copy("A").at(12).leading()))
+                .noneMatch(own -> isExcluded(own.listedAt(3)));
+    }
+
+    @Test
+    void a_leftover_is_outdated_only_if_it_serves_by_itself_and_then_awaits_a_repair() {
+        state.leftovers().add(MOVED);
+        list(copy("B").at(12));
+
+        assertThat(isExcluded(copy("AB").listedAt(3))).isFalse();
+        assertThat(isExcluded(copy("A").leading().listedAt(3))).isTrue();
+        assertThat(stepsWith(copy("A").outdated())).isEmpty();
+    }
+
+    @Test
+    void an_outdated_copy_gives_way_only_to_a_new_group_or_to_a_member_without_a_vote() {
+        here.resumable().add(GROUP);
+        FakeCopy own = copy("A").listedAt(3).outdated();
+
+        for (FakeCopy listed :
+                List.of(copy("B"), copy("A"), copy("aB").recovered(), copy("B").id("other"))) {
+            list(listed);
+            assertThat(stepsWith(own)).isEmpty();
+        }
+        for (FakeCopy listed : List.of(copy("aB"), copy("A").id("other"))) {
+            list(listed);
+            assertThat(stepsWith(own)).containsExactly(new Discard(GROUP));
+        }
+        assertThat(stepsWith(copy("A").outdated())).isEmpty();
+    }
+
     private void list(FakeCopy group) {
         state.groups().put(GROUP, group.entry());
     }
 
-    /** Plans for a new state object, as after each command of the catalog. */
+    private boolean isExcluded(FakeCopy own) {
+        return stepsWith(own).stream().anyMatch(Mark.class::isInstance);
+    }
+
+    /** Leaves out the step that gives a copy its first listing file. */
     private List<Step> steps() {
+        return allSteps().stream()
+                .filter(step -> !(step instanceof Mark mark) || mark.listing().isOutdated())
+                .toList();
+    }
+
+    /** Plans for a new state object, as after each command of the catalog. */
+    private List<Step> allSteps() {
         Catalog.State read =
                 new Catalog.State(state.nodes(), state.groups(), state.leftovers(), state.index(), deleteIndex);
         return planner.steps(read, catalog.status(), here);

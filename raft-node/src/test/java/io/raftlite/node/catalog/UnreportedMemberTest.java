@@ -47,7 +47,8 @@ class UnreportedMemberTest {
         GroupEntry.Membership listed =
                 new GroupEntry.Membership("cluster", 0, REPORTED, new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
         GroupEntry group = new GroupEntry("orders", "id", "store", new TreeMap<>(), 1, listed, Optional.empty());
-        LocalGroups.Local local = new LocalGroups.Local(new GroupFile(id, "store", 1), cluster, Optional.of(status));
+        LocalGroups.Local local =
+                new LocalGroups.Local(new GroupFile(id, "store", 1), cluster, Optional.of(status), Optional.empty());
 
         assertThat(ReconcilePlanner.isUnreportedMember(group, local)).isEqualTo(isMember);
     }
@@ -67,7 +68,10 @@ class UnreportedMemberTest {
                 Configuration.ofMembers(List.of(Member.of(NodeId.of("A"), "http://a:1", Member.Kind.VOTER))));
         GroupEntry group = new GroupEntry("orders", "id", "store", new TreeMap<>(), 1, listed, Optional.empty());
         LocalGroups.Local local = new LocalGroups.Local(
-                new GroupFile("id", "store", 1), "recovered", Optional.of(status(alone, index, index)));
+                new GroupFile("id", "store", 1),
+                "recovered",
+                Optional.of(status(alone, index, index)),
+                Optional.empty());
 
         assertThat(ReconcilePlanner.awaitsReport(group, local, nodes)).isEqualTo(stays);
     }

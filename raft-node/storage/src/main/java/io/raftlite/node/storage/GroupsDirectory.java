@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class GroupsDirectory implements AutoCloseable {
+    /** The file in which a copy records that the catalog has listed it. A copy in the trash has none, so that it can be brought back. */
+    public static final String LISTING = "listing";
+
     /**
      * The sizes of the logs; a simulation takes small ones.
      *
@@ -235,16 +238,21 @@ public final class GroupsDirectory implements AutoCloseable {
         Path directory = of(data, group);
         try {
             FileTree.delete(of(data, DELETED));
+            Path trashed = null;
             if (Files.exists(directory)) {
                 // Closed at once, because an open file cannot be moved on every system.
                 DirectoryLock.acquireForInspection(directory).close();
                 makeComplete(group);
-                trash.add(group, directory);
+                trashed = trash.add(group, directory);
             }
             disks.remove(group);
             // Also without a directory: the fsync of an earlier attempt may have failed.
             if (Files.isDirectory(data.resolve(GROUPS))) {
                 disk(data.resolve(GROUPS)).fsyncDirectory();
+            }
+            // Only now: after a crash, a copy without this file might serve again.
+            if (trashed != null) {
+                Files.deleteIfExists(trashed.resolve(LISTING));
             }
         } catch (IOException failure) {
             throw StorageErrors.unusable(directory, failure);

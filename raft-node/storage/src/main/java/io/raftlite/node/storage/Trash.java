@@ -106,8 +106,8 @@ public final class Trash implements FileDisk.Reclaimer {
         return needsCheck;
     }
 
-    /** Renames the directory of a closed group. The caller fsyncs the directory of all groups. */
-    synchronized void add(String group, Path from) throws IOException {
+    /** Renames the directory of a closed group, and returns its new path. The caller fsyncs the directory of all groups. */
+    synchronized Path add(String group, Path from) throws IOException {
         Name name =
                 Name.of(group, Instant.ofEpochMilli(machine.currentTimeMillis().getAsLong()));
         while (Files.exists(directory.resolve(name.file)) || copies.containsKey(name.file)) {
@@ -116,6 +116,7 @@ public final class Trash implements FileDisk.Reclaimer {
         Files.move(from, directory.resolve(name.file), StandardCopyOption.ATOMIC_MOVE);
         track(name, RETENTION);
         logger.info("{} [DISK] keeps the data of {} for up to a day in {}", node, group, directory.resolve(name.file));
+        return directory.resolve(name.file);
     }
 
     private synchronized void track(Name name, Duration left) {
