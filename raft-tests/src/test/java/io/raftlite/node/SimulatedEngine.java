@@ -1,16 +1,24 @@
 package io.raftlite.node;
 
+import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
-import io.raftlite.Configuration;
-import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
-import io.raftlite.RecoveredState;
 import io.raftlite.Status;
+import io.raftlite.Transport;
+import io.raftlite.bootstrap.BootstrapGuard;
+import io.raftlite.bootstrap.Decision;
+import io.raftlite.bootstrap.Evidence;
+import io.raftlite.bootstrap.EvidenceListener;
+import io.raftlite.bootstrap.LocalState;
+import io.raftlite.bootstrap.MemberBootstrap;
+import io.raftlite.bootstrap.Reason;
 import io.raftlite.common.SerialExecutor;
 import io.raftlite.common.Timer;
+import io.raftlite.driver.MemberAssembly;
+import io.raftlite.driver.MemberStorage;
 import io.raftlite.http.ByteBudget;
 import io.raftlite.http.CallException;
 import io.raftlite.http.Callee;
@@ -19,7 +27,6 @@ import io.raftlite.http.Identity;
 import io.raftlite.http.Inbox;
 import io.raftlite.http.LeaderCalls;
 import io.raftlite.http.PeerCalls;
-import io.raftlite.http.Peering;
 import io.raftlite.http.Wire;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.calls.CallContext;
@@ -36,10 +43,10 @@ import io.raftlite.node.engine.NodeCalls;
 import io.raftlite.node.engine.StatusMonitor;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
+import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.SnapshotFetcher;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Storage;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -47,13 +54,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Wires one group as {@link Engine} and {@link NodeCalls} do, but without HTTP and metrics. It runs in a simulated process only. */
+/**
+ * Wires one group around its {@link MemberAssembly} as {@link Engine} and {@link NodeCalls} do, but without HTTP and metrics. It runs in a
+ * simulated process only.
+ */
 public final class SimulatedEngine implements CallContext, Callee, Inbox {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(6);
 
@@ -85,9 +94,8 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
      */
     public record Parts(
             RaftConfig config,
-            RecoveredState recovered,
             Clock clock,
-            Storage storage,
+            MemberStorage storage,
             SnapshotFetcher fetcher,
             StateMachine machine,
             Duration timeout) {}
@@ -96,7 +104,7 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     private final Clock clock;
     private final Executor background;
     private final EventLoop loop;
-    private final Replica replica;
+    private final MemberAssembly member;
     private final StatusMonitor watch;
     private final HttpTransport transport;
     private final ByteBudget results = new ByteBudget(1 << 20);
@@ -106,8 +114,6 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
 
     /** A query that the state machine accepts. */
     private final ByteBuffer nothing;
-
-    private Configuration published = Configuration.EMPTY;
 
     public SimulatedEngine(SimulatedHost host, Parts parts, ByteBuffer nothing, Monitor monitor) {
         this.monitor = monitor;
@@ -128,19 +134,24 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
                 monitor.applying(-1);
             });
         };
-        this.replica = new Replica(
-                parts.config,
-                parts.recovered,
-                message -> {
-                    monitor.sends(message);
-                    transport.send(message);
-                },
-                clock,
-                parts.storage,
-                parts.fetcher,
-                parts.machine,
-                new Replica.Workers(loop, counted, applier));
-        this.watch = new StatusMonitor(replica.status(), background);
+        Transport messages = message -> {
+            monitor.sends(message);
+            transport.send(message);
+        };
+        BootstrapHost bootstrap = new BootstrapHost();
+        this.member = new MemberAssembly(
+                new MemberAssembly.Parts(
+                        config,
+                        parts.storage.initial().orElseThrow(),
+                        parts.storage,
+                        parts.machine,
+                        messages,
+                        parts.fetcher,
+                        bootstrap,
+                        new Replica.Options(LogLimit.NONE, Optional.empty())),
+                new MemberAssembly.Threads(loop, counted, applier, clock));
+        transport.reportTo(bootstrap);
+        this.watch = new StatusMonitor(member.replica().status(), background);
         Duration electionTimeout = config.electionTimeout();
         LeaderCalls inFlight = new LeaderCalls(
                 leader -> awaitLeaderOtherThan(leader, electionTimeout.multipliedBy(2))
@@ -152,25 +163,14 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     }
 
     public void start() {
-        publish(replica.status());
-        loop.start(replica);
+        member.start();
         transport.callHandler(this, results);
         transport.handler(this);
     }
 
     private void publish(Status status) {
-        monitor.stepped(replica, status);
-        if (!status.configuration().equals(published)) {
-            published = status.configuration();
-            Map<NodeId, Peering> peerings = new TreeMap<>();
-            for (Member member : published.members()) {
-                peerings.put(member.id(), new Peering(monitor.address(member.id()), member.incarnation()));
-            }
-            transport.configuration(status.configurationIndex(), false);
-            transport.members(peerings);
-        }
-        transport.configuration(status.configurationIndex(), status.configurationIndex() <= status.commitIndex());
-        transport.log(status);
+        monitor.stepped(member.replica(), status);
+        transport.follow(status, peer -> monitor.address(peer.id()));
         watch.publish(status);
     }
 
@@ -289,5 +289,53 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
     @Override
     public void later(Duration pause, Runnable task) {
         Timer.OF_NODES.after(pause, background, task);
+    }
+
+    /** Connects the bootstrap rule with the transport, for a group without a catalog and without a backup. */
+    private final class BootstrapHost implements MemberBootstrap.Host, EvidenceListener {
+        @Override
+        public void onResponse(NodeId founder, Evidence evidence) {
+            loop.execute(() -> member.bootstrap().onResponse(founder, evidence));
+        }
+
+        @Override
+        public void onCall(NodeId caller, Evidence evidence) {
+            loop.execute(() -> member.bootstrap().onCall(caller, evidence));
+        }
+
+        @Override
+        public Bootstrap policy() {
+            return Bootstrap.MAJORITY;
+        }
+
+        @Override
+        public LocalState.Origin origin(Status status) {
+            return LocalState.Origin.NOTHING;
+        }
+
+        @Override
+        public void ask() {
+            transport.askForEvidence();
+        }
+
+        @Override
+        public BootstrapGuard.Timeouts timeouts() {
+            return transport.evidenceTimeouts();
+        }
+
+        @Override
+        public boolean needsPermit() {
+            return false;
+        }
+
+        @Override
+        public RuntimeException cause(Decision decision, Evidence witness) {
+            return new IllegalStateException(decision.describe());
+        }
+
+        @Override
+        public String advice(Reason reason) {
+            return "wait for the operator";
+        }
     }
 }

@@ -5,16 +5,22 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
 import io.raftlite.Status;
+import io.raftlite.driver.MemberStorage;
 import io.raftlite.node.SimulatedEngine;
 import io.raftlite.node.SimulatedHost;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.node.storage.SnapshotFiles;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Storage;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -74,14 +80,26 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
         });
         SimulatedEngine.Parts parts = new SimulatedEngine.Parts(
                 config,
-                recovered,
                 context.host.clock(),
-                new CheckedLog(context, data.log()),
+                withLog(DiskStorage.of(data), new CheckedLog(context, data.log())),
                 new FileFetcher(context, this),
                 new CheckedMachine(server.checked(), group.checker(), machine),
                 // The shorter request timeout ends before the clients give up, so that they see its outcome.
                 Duration.ofMillis(context.jvm.random().oneOf(List.of(300, 2_000))));
         this.engine = new SimulatedEngine(context.shared, parts, Registers.get("n"), this);
+    }
+
+    /** Returns the storage with another log. A proxy also forwards each default method that the interface gains. */
+    private static MemberStorage withLog(MemberStorage storage, Storage log) {
+        InvocationHandler forward = (proxy, method, arguments) -> {
+            try {
+                return method.getName().equals("log") ? log : method.invoke(storage, arguments);
+            } catch (InvocationTargetException failure) {
+                throw failure.getCause();
+            }
+        };
+        return (MemberStorage) Proxy.newProxyInstance(
+                MemberStorage.class.getClassLoader(), new Class<?>[] {MemberStorage.class}, forward);
     }
 
     GroupContext context() {
