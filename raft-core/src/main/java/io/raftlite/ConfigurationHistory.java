@@ -2,6 +2,7 @@ package io.raftlite;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The configurations in one server's log: the one at its base (the snapshot), and every later one.
@@ -76,6 +77,22 @@ final class ConfigurationHistory {
                 .findFirst()
                 .orElseThrow()
                 .index;
+    }
+
+    /** Returns the index of the oldest entry from which on every configuration meets a condition; the latest must meet it. */
+    long since(Predicate<Configuration> condition) {
+        int position = stack.size() - 1;
+        while (position > 0
+                && stack.get(position - 1).index > 0
+                && condition.test(stack.get(position - 1).configuration)) {
+            position--;
+        }
+        return stack.get(position).index;
+    }
+
+    /** Returns whether a server may have been a member at {@code index} or later, as far as these configurations show. */
+    boolean mayHaveHad(NodeId id, long index) {
+        return index < stack.get(0).index || stack.stream().anyMatch(at -> at.configuration.contains(id));
     }
 
     long countAfter(long index) {

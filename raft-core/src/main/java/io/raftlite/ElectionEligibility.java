@@ -3,14 +3,12 @@ package io.raftlite;
 import java.util.List;
 
 /**
- * Decides whether a server may start an election. Knows when a leader last contacted this server, and whether the
- * server was removed.
+ * Decides whether a server may start an election. Knows when a leader last contacted this server.
  */
 final class ElectionEligibility {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Server server;
-    private boolean parked;
     private boolean contacted;
     private long contactNanos;
 
@@ -26,7 +24,6 @@ final class ElectionEligibility {
 
     ElectionEligibility copy(Server copyOfServer) {
         ElectionEligibility copy = new ElectionEligibility(copyOfServer);
-        copy.parked = parked;
         copy.contacted = contacted;
         copy.contactNanos = contactNanos;
         copy.blocksSinceNanos = blocksSinceNanos;
@@ -35,19 +32,19 @@ final class ElectionEligibility {
     }
 
     void hash(StateHash hash, long now) {
-        hash.add(parked).add(isOnlyFounder).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
+        hash.add(isOnlyFounder).add(blocksSinceNanos == NEVER ? NEVER : now - blocksSinceNanos);
     }
 
     /**
-     * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0, was not
-     * removed, and is bound by no lease promise. The configured priority does not count if only the most complete log can win: during
+     * Returns whether this server may start an election on its own: it {@link #canCampaign}, has a priority above 0,
+     * and is bound by no lease promise. The configured priority does not count if only the most complete log can win: during
      * a {@link Recovery}, as the only voter, and as a {@linkplain #isLastResort last resort}. A limit of 0 does: with it a node holds
      * back a copy that may be outdated.
      */
     boolean mayCampaign(long now) {
         boolean isNeeded = server.recovery().isInProgress() || isOnlyVoter() || isLastResort(now);
         boolean isWilling = (isNeeded ? server.priorityLimit() : server.priority()) > 0;
-        return isWilling && !parked && !server.voting().hasLeasePromise(now) && canCampaign(now);
+        return isWilling && !server.voting().hasLeasePromise(now) && canCampaign(now);
     }
 
     private boolean isOnlyVoter() {
@@ -88,10 +85,12 @@ final class ElectionEligibility {
 
     /**
      * Returns whether this server can run for leader: it votes, its disk keeps up, no earlier candidacy is being
-     * written, its log is not about to be replaced, and is not {@linkplain KnownCommit known} to lack committed entries.
+     * written, its log is not about to be replaced, is not {@link Outdated}, and is not {@linkplain KnownCommit known} to
+     * lack committed entries.
      */
     boolean canCampaign(long now) {
         return mayVote()
+                && !server.outdated().isOutdated()
                 && server.outbox().isTermDurable()
                 && now < server.diskStallNanos()
                 && !server.snapshots().isWriting()
@@ -159,31 +158,14 @@ final class ElectionEligibility {
                         .orElse(true);
     }
 
-    /** Records that the committed configuration of {@code index} does not have this server. */
-    void removedAt(long index) {
-        if (!parked && index > server.configurations().latest().index()) {
-            parked = true;
-            server.logger()
-                    .warn(
-                            ServerLogger.Tag.MEMBER,
-                            "this server was removed by the configuration of index={}; it starts no more elections",
-                            index);
-        }
-    }
-
-    /** Returns whether this server knows that it was removed. */
-    boolean isParked() {
-        return parked;
-    }
-
     /** Returns whether this server is a member, with or without a vote, as far as it knows. */
     boolean isMember() {
-        return !parked && server.configuration().contains(server.self());
+        return !server.outdated().isOutdated() && server.configuration().contains(server.self());
     }
 
     /** Records a message of a leader, which thereby treats this server as a member. */
     void contacted(long now) {
-        parked = false;
+        server.outdated().contacted();
         contacted = true;
         blocksSinceNanos = NEVER;
         isOnlyFounder = isOnlyFounder && !isFounded();

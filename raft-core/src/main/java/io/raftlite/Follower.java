@@ -265,9 +265,6 @@ final class Follower extends Role {
      */
     @Override
     public void on(PreVoteResponse response) {
-        if (server.config().sleeps()) {
-            server.eligibility().removedAt(response.removedAt().index());
-        }
         challenge.on(response);
     }
 
@@ -314,8 +311,8 @@ final class Follower extends Role {
     /**
      * Appends entries from the leader. Raft paper §5.3, Figure 2 "AppendEntries RPC, receiver implementation".
      *
-     * <p>Stricter than the figure in three ways: entries up to the commit index are never refused and never
-     * overwritten; the commit index rises only as far as this message proves the logs equal; and the response waits
+     * <p>Stricter than the figure in three ways: entries up to the commit index, which {@link ForkDetector} has compared, are
+     * never refused and never overwritten; the commit index rises only as far as this message proves the logs equal; and the response waits
      * until everything it confirms is durable.
      */
     @Override
@@ -350,17 +347,6 @@ final class Follower extends Role {
     private boolean appendIfAbsent(Entry entry) {
         RaftLog log = server.log();
         if (entry.index() <= server.immutableIndex()) {
-            // Terms never fall along a log, so an entry below the base has a later term only in the gap of a jump.
-            Checks.check(
-                    entry.index() > log.base().index()
-                            || entry.term() <= log.base().term()
-                            || Jump.of(entry) != null,
-                    "no leader uses the indexes that this log has jumped over; upgrade the leader, and replace this member",
-                    entry);
-            Checks.check(
-                    entry.index() <= log.base().index() || log.term(entry.index()) == entry.term(),
-                    "a committed entry is never overwritten",
-                    "the leader sent " + entry + ", commit index " + server.commitIndex() + ", our " + log);
             return false;
         }
         if (entry.index() <= log.lastIndex()) {

@@ -246,6 +246,10 @@ final class Leader extends Role {
         } else if (membership.isLeaderRemoved()) {
             replication.bestSuccessor().ifPresent(transfer::sendTimeoutNow);
             server.becomeFollower(server.term(), NodeId.NONE, "it is not among the voters any more");
+            if (!server.configuration().contains(server.self())) {
+                server.outdated()
+                        .removedAt(new EntryId(server.configurations().latest().index(), server.term()));
+            }
         } else if (handover.cannotReplicate(now)) {
             // A transfer would wait for the successor to get the very entries that do not arrive.
             server.stalls().steppedAside(now);

@@ -80,7 +80,6 @@ final class PreCandidate extends Role {
 
     @Override
     public void on(PreVoteResponse response) {
-        server.eligibility().removedAt(response.removedAt().index());
         if (response.granted() && response.envelope().nonce() >= firstNonce) {
             grantedBy(response.envelope().from());
         }

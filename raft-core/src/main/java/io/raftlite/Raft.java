@@ -97,6 +97,31 @@ public final class Raft {
     }
 
     /**
+     * Returns the proof that this server's log is outdated, if it has seen one. No {@link Ready.Persist} contains it: store it whenever it has
+     * changed after {@link #ready}, and pass it to {@link #markOutdated} after a restart.
+     */
+    public Optional<Outdated> outdated() {
+        return server.outdated().proof();
+    }
+
+    /** Takes a proof that was stored, or that comes from outside this log. It is ignored if the log has passed it. */
+    public void markOutdated(Outdated proof) {
+        if (halted == null) {
+            server.outdated().take(proof);
+        }
+    }
+
+    /**
+     * Reports the handshake of a refused request whose sender knows its configuration as committed. It may prove this server
+     * {@linkplain #outdated outdated}. Only a transport that refuses requests by their handshake calls this.
+     */
+    public void committedAt(Handshake sender) {
+        if (halted == null) {
+            server.outdated().committedAt(sender);
+        }
+    }
+
+    /**
      * Records that no other member can found the log. Even with priority 0, this server then starts elections until the log is
      * founded, and hands over as soon as another voter has caught up.
      */
@@ -135,8 +160,7 @@ public final class Raft {
                 && envelope.cluster().equals(config.cluster())
                 && envelope.to().equals(config.self())
                 && !envelope.from().equals(config.self())
-                && (acceptsAnyIncarnation(message) || !server.hasWrongIncarnation(envelope))
-                && server.founding().admits(message)) {
+                && (acceptsAnyIncarnation(message) || !server.hasWrongIncarnation(envelope))) {
             server.receive(message);
         }
     }
@@ -423,6 +447,7 @@ public final class Raft {
         if (halted != null) {
             return Ready.ofResults(server.takeResults());
         }
+        server.outdated().update();
         server.role().flush();
         Optional<Ready.Persist> persist = server.takePersist();
         Optional<SnapshotMeta> install = server.takeInstall();

@@ -39,7 +39,7 @@ final class TermFilter {
             server.voting().refuse(request, "hears leader " + server.role().leader());
         } else if (message.term() < server.term()) {
             rejectStale(message);
-        } else {
+        } else if (!isOfLeader(message) || server.forks().admits(message)) {
             if (message.term() > server.term()) {
                 adoptTermOf(message);
             }
@@ -47,12 +47,16 @@ final class TermFilter {
         }
     }
 
-    private void adoptTermOf(Message message) {
-        NodeId from = message.envelope().from();
-        boolean leads = message instanceof AppendRequest
+    private static boolean isOfLeader(Message message) {
+        return message instanceof AppendRequest
                 || message instanceof Heartbeat
                 || message instanceof InstallSnapshot
                 || message instanceof TimeoutNow;
+    }
+
+    private void adoptTermOf(Message message) {
+        NodeId from = message.envelope().from();
+        boolean leads = isOfLeader(message);
         server.becomeFollower(
                 message.term(), leads ? from : NodeId.NONE, "term " + message.term() + " of " + from + " is higher");
     }

@@ -122,7 +122,7 @@ final class Voting {
             refuse(request, "it would bootstrap another log, or counts on an earlier member with our id");
         } else if (!request.lastLog().isAtLeastAsUpToDateAs(ours)) {
             refuse(request, "its log ends at " + request.lastLog() + ", ours at " + ours);
-        } else if (server.knownCommit().isBeyond(request.lastLog().index())) {
+        } else if (lacksCommitted(request.lastLog())) {
             refuse(request, "its log ends at " + request.lastLog() + ", and later entries are committed");
         } else {
             server.logger().info(Tag.VOTE, "votes for {} lastLog={}", candidate, request.lastLog());
@@ -133,6 +133,11 @@ final class Voting {
                     .sendAfterWrites(
                             new VoteResponse(server.envelopes().response(request.envelope()), server.term(), true));
         }
+    }
+
+    private boolean lacksCommitted(EntryId lastLog) {
+        return server.knownCommit().isBeyond(lastLog.index())
+                || server.outdated().refuses(lastLog);
     }
 
     void refuse(VoteRequest request, String reason) {
@@ -167,7 +172,7 @@ final class Voting {
     boolean handle(PreVoteRequest request) {
         long now = server.now();
         NodeId sender = request.envelope().from();
-        boolean isUpToDate = !server.knownCommit().isBeyond(request.lastLog().index())
+        boolean isUpToDate = !lacksCommitted(request.lastLog())
                 && (request.lastLog().isAtLeastAsUpToDateAs(server.log().lastId()) || sharesChallenge(sender, now));
         boolean isFree = server.eligibility().mayVoteFor(request.envelope(), request.lastLog())
                 && server.outbox().isTermDurable()
@@ -185,7 +190,10 @@ final class Voting {
                         sender);
         server.outbox()
                 .sendNow(new PreVoteResponse(
-                        server.envelopes().response(request.envelope()), server.term(), granted, removedAt(sender)));
+                        server.envelopes().response(request.envelope()),
+                        server.term(),
+                        granted,
+                        removedAt(request.envelope())));
         return granted;
     }
 
@@ -198,9 +206,19 @@ final class Voting {
         return server.role().challengesLeader(now) && server.configuration().isVoter(sender);
     }
 
-    private EntryId removedAt(NodeId sender) {
-        ConfigurationHistory.At committed = server.configurations().at(server.commitIndex());
-        boolean removed = committed.index() > 0 && !committed.configuration().contains(sender);
-        return removed ? new EntryId(committed.index(), 0) : EntryId.ZERO;
+    /** Returns the proof that a sender was removed. One that this log has never had may be of the branch that has continued without it. */
+    private EntryId removedAt(Envelope request) {
+        ConfigurationHistory configurations = server.configurations();
+        ConfigurationHistory.At committed = configurations.at(server.commitIndex());
+        long known = request.handshake().map(Handshake::configurationIndex).orElse(0L);
+        if (committed.index() == 0
+                || committed.configuration().contains(request.from())
+                || !configurations.mayHaveHad(request.from(), known)) {
+            return EntryId.ZERO;
+        }
+        RaftLog log = server.log();
+        return new EntryId(
+                committed.index(),
+                log.term(Math.max(committed.index(), log.base().index())));
     }
 }

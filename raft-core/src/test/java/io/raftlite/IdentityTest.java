@@ -268,7 +268,7 @@ class IdentityTest {
     }
 
     @Test
-    void a_removed_server_parks_and_still_votes() {
+    void a_removed_server_parks_and_still_votes_for_a_log_with_its_removal() {
         TestServer server = parked();
         assertThat(server.status().parked()).isTrue();
 
@@ -276,7 +276,7 @@ class IdentityTest {
             server.sleep();
         }
         assertThat(server.sent()).isEmpty();
-        server.receive(new VoteRequest(server.from(B), 2, new EntryId(1, 1)));
+        server.receive(new VoteRequest(server.from(B), 2, new EntryId(9, 1)));
         server.persistAll();
 
         assertThat(server.sent(VoteResponse.class))

@@ -429,7 +429,7 @@ class MembershipTest {
 
         assertThat(leader.sent(PreVoteResponse.class))
                 .extracting(PreVoteResponse::removedAt)
-                .containsExactly(new EntryId(3, 0));
+                .containsExactly(new EntryId(3, 1));
     }
 
     /** Returns a leader that has added D, which is to vote. */

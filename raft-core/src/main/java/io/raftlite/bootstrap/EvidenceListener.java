@@ -1,5 +1,6 @@
 package io.raftlite.bootstrap;
 
+import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 
 /** Receives what a transport learns of the other nodes. It is called on any thread, and must not block. */
@@ -10,4 +11,7 @@ public interface EvidenceListener {
 
     /** Receives a request of a node that has a log. */
     void onCall(NodeId caller, Evidence evidence);
+
+    /** Receives the handshake of a caller whose committed configuration has another disk for this node. */
+    void onBar(Handshake caller);
 }

@@ -5,6 +5,7 @@ import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.LocalState.Stage;
@@ -159,7 +160,10 @@ public final class MemberBootstrap {
 
     /** Returns whether the other members refuse this one, because its disk was wiped or is an old copy. */
     public boolean isRefused(Status status) {
-        return status.leader().isNone() && (isCalledWiped || decision.reason() == Reason.WIPED);
+        boolean isBarred = replica.outdated()
+                .filter(proof -> proof.cause() != Outdated.Cause.REMOVED)
+                .isPresent();
+        return status.leader().isNone() && (isBarred || isCalledWiped || decision.reason() == Reason.WIPED);
     }
 
     private void execute() {

@@ -5,6 +5,7 @@ import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
 import io.raftlite.Transport;
@@ -178,6 +179,11 @@ final class DrivenMember extends ScheduledLoop {
     /** Records a refusal that the transport has noticed; only for the loop. */
     void refused(NodeId peer, PeerRefusal.Reason reason) {
         parts().refusals.refused(peer, reason, status());
+    }
+
+    Optional<Outdated> outdated() {
+        Running parts = running;
+        return parts == null ? Optional.empty() : parts.assembly.outdated();
     }
 
     List<PeerRefusal> refusals() {

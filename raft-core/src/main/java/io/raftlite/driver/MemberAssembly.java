@@ -3,6 +3,7 @@ package io.raftlite.driver;
 import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.Message;
+import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
 import io.raftlite.Transport;
@@ -19,7 +20,7 @@ import java.util.concurrent.Executor;
  * guard that is added here reaches both. For this library only.
  *
  * <pre>
- *   the storage ─► incarnation, joined, wiped, lost indexes ─► Replica
+ *   the storage ─► incarnation, joined, wiped, outdated, lost indexes ─► Replica
  *   each message ─► the bootstrap rule ─► Replica
  *   each second ─► {@link #checkFiles} ─► a new snapshot, if the last one is damaged or has failed
  * </pre>
@@ -51,6 +52,7 @@ public final class MemberAssembly {
     private final MemberBootstrap bootstrap;
     private final FileChecks files;
     private final FileMonitor monitor;
+    private final OutdatedMark outdated;
 
     private volatile Optional<String> snapshotFailure = Optional.empty();
 
@@ -71,6 +73,9 @@ public final class MemberAssembly {
                 new Replica.Workers(loop, threads.applier, threads.completer),
                 parts.options);
         storage.skipLostEntries(replica);
+        this.outdated = new OutdatedMark(config.name(), storage, threads.clock);
+        outdated.current().ifPresent(replica::markOutdated);
+        outdated.follow(replica.outdated());
         MemberBootstrap.Settings settings =
                 new MemberBootstrap.Settings(config, parts.initial, storage.isWiped(), parts.options.lines());
         this.bootstrap = new MemberBootstrap(settings, parts.host, effectsOn(storage), replica, threads.clock);
@@ -131,6 +136,7 @@ public final class MemberAssembly {
 
     /** Takes the status after a step, before it is published. */
     void stepped(Status status) {
+        outdated.follow(replica.outdated());
         bootstrap.follow(status);
         if (!replica.snapshotFailure().equals(snapshotFailure)) {
             snapshotFailure = replica.snapshotFailure();
@@ -140,6 +146,11 @@ public final class MemberAssembly {
     /** Returns {@link Replica#snapshotFailure} after the last step. */
     public Optional<String> snapshotFailure() {
         return snapshotFailure;
+    }
+
+    /** Returns {@link Replica#outdated} after the last step. */
+    public Optional<Outdated> outdated() {
+        return outdated.current();
     }
 
     public long incarnation() {

@@ -3,6 +3,7 @@ package io.raftlite.driver;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.MemoryStorage;
@@ -71,6 +72,14 @@ public interface MemberStorage extends Closeable {
 
     /** Records durably that the cluster had a log before this data was created. */
     void markWiped(String reason) throws IOException;
+
+    /** Returns what {@link #storeOutdated} has stored last. */
+    default Optional<Outdated> outdated() {
+        return Optional.empty();
+    }
+
+    /** Stores or deletes the proof that this data is outdated, durably. A storage that does not keep it must see it again after each start. */
+    default void storeOutdated(Optional<Outdated> proof) throws IOException {}
 
     /** Makes every later start with this data fail with the reason. */
     void condemn(String reason);

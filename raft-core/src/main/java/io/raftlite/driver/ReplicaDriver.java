@@ -5,8 +5,10 @@ import io.raftlite.Clock;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.Ready;
@@ -31,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -154,6 +157,11 @@ public final class ReplicaDriver {
             public void onCall(NodeId caller, Evidence evidence) {
                 loop.call(replica -> loop.bootstrap().onCall(caller, evidence));
             }
+
+            @Override
+            public void onBar(Handshake caller) {
+                loop.call(replica -> replica.committedAt(caller));
+            }
         };
     }
 
@@ -186,6 +194,11 @@ public final class ReplicaDriver {
      */
     public List<PeerRefusal> refusals() {
         return loop.refusals();
+    }
+
+    /** Returns the proof that this member's data is outdated, if it has seen one. It serves nobody then; the cause says what brings it back. */
+    public Optional<Outdated> outdated() {
+        return loop.outdated();
     }
 
     /** Reports a refusal at either end. Only a transport that refuses messages itself calls this, for each one. */

@@ -4,8 +4,10 @@ import io.raftlite.Clock;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.Proposal;
 import io.raftlite.Raft;
 import io.raftlite.RaftConfig;
@@ -287,6 +289,21 @@ public final class Replica {
         calls.run(raft::markWiped);
     }
 
+    /** See {@link Raft#outdated}. */
+    public Optional<Outdated> outdated() {
+        return raft.outdated();
+    }
+
+    /** See {@link Raft#markOutdated}. */
+    public void markOutdated(Outdated proof) {
+        unlessHalted(() -> raft.markOutdated(proof));
+    }
+
+    /** See {@link Raft#committedAt}. */
+    public void committedAt(Handshake sender) {
+        unlessHalted(() -> raft.committedAt(sender));
+    }
+
     /** See {@link Raft#markOnlyFounder}. */
     public void markOnlyFounder() {
         calls.run(raft::markOnlyFounder);
@@ -522,12 +539,17 @@ public final class Replica {
 
     /**
      * Queries the state machine of this server, after it has applied {@code minIndex} and what {@code consistency}
-     * requires.
+     * requires. An {@link Outdated} copy fails every read with {@link RaftException.NotLeader}.
      *
      * @param minIndex an index whose effect the result must show, such as that of the caller's last write; 0 for none
      */
     public void read(ByteBuffer query, Consistency consistency, long minIndex, CompletableFuture<Applied> future) {
         ifAccepted(future, () -> {
+            if (raft.outdated().isPresent()) {
+                completions.fail(
+                        future, new RaftException.NotLeader(raft.status().leader()));
+                return;
+            }
             long nowMillis = raft.logTimeMillis();
             Requests.ReadTask task = (applier, term) -> applier.query(query, nowMillis, term);
             Requests.Open request = requests.add(future, task, minIndex, deadlineNanos());

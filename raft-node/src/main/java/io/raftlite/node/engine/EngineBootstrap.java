@@ -1,6 +1,7 @@
 package io.raftlite.node.engine;
 
 import io.raftlite.Bootstrap;
+import io.raftlite.Handshake;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
 import io.raftlite.bootstrap.BootstrapGuard;
@@ -151,6 +152,11 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
                 && birth.initial().members().size() == 1) {
             askForLeader(caller, evidence);
         }
+    }
+
+    @Override
+    public void onBar(Handshake caller) {
+        loop.call(replica -> replica.committedAt(caller));
     }
 
     /** A sole founder from a backup halts only for a cluster with a leader, and the headers of release 1.4 do not show one. */

@@ -26,6 +26,7 @@ import static io.raftlite.protocol.ConditionCode.TASK_FAILING;
 
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftException;
 import io.raftlite.Stall;
 import io.raftlite.Status;
@@ -66,6 +67,9 @@ public final class MemberConditions implements GroupChecks.Group {
 
     private static final Condition REFUSAL =
             Condition.of(REFUSED, "the other members refuse it, because its data is lost or old", true);
+
+    private static final Condition SUPERSEDED =
+            Condition.of(ConditionCode.OUTDATED, "it is an old copy of a log that has continued without it", true);
 
     private final NodeHost host;
     private final String group;
@@ -135,8 +139,17 @@ public final class MemberConditions implements GroupChecks.Group {
     public Optional<Condition> needsRepair() {
         return damageThatHalted()
                 .or(() -> files.logDamage().map(damage -> Condition.of(LOG_DAMAGED, damage, false)))
-                .or(() -> Optional.of(REFUSAL)
-                        .filter(refusal -> engine.bootstrap().isRefused()));
+                .or(this::refusal);
+    }
+
+    private Optional<Condition> refusal() {
+        if (engine.member()
+                .outdated()
+                .filter(proof -> proof.cause() == Outdated.Cause.SUPERSEDED)
+                .isPresent()) {
+            return Optional.of(SUPERSEDED);
+        }
+        return engine.bootstrap().isRefused() ? Optional.of(REFUSAL) : Optional.empty();
     }
 
     /** These say why the member has no leader, which is what makes it unready. */
@@ -189,9 +202,7 @@ public final class MemberConditions implements GroupChecks.Group {
         if (Math.max(host.workers().starvedNanos(), host.background().starvedNanos()) >= timeoutNanos) {
             found.add(Condition.of(NO_THREADS, "its process can start no more threads", true));
         }
-        if (engine.bootstrap().isRefused()) {
-            found.add(REFUSAL);
-        }
+        refusal().ifPresent(found::add);
         if (engine.monitor().published().leader().isNone()) {
             found.add(Condition.of(NO_LEADER, "the node has no leader", true));
         } else if (!hasCaughtUp) {

@@ -114,7 +114,12 @@ public final class AdmissionCheck {
                         && headers.address().isPresent()
                         && MemberCertificates.refusal(tls, sender).isEmpty()
                         && certificates.refusal(sender, headers).isEmpty())
-                .ifPresent(caller -> evidence.onCall(envelope.from(), caller));
+                .ifPresent(caller -> {
+                    evidence.onCall(envelope.from(), caller);
+                    if (caller.knowsOtherDisk() && caller.isOfSameCluster() && headers.isCommitted()) {
+                        evidence.onBar(headers.handshake());
+                    }
+                });
     }
 
     public Optional<Refusal> refusal(WireHeaders headers) {
@@ -155,6 +160,7 @@ public final class AdmissionCheck {
                 && recorded != envelope.incarnation()) {
             return Refusal.wipedFounder(envelope.from(), self.id());
         }
+        peer(headers).ifPresent(founder -> self.calledWith(founder.id(), envelope.cluster()));
         return self.isWithoutBackup(envelope.cluster())
                 ? Refusal.noBackup(envelope.from(), self.id())
                 : Refusal.foreignCluster(envelope.cluster(), self.cluster());

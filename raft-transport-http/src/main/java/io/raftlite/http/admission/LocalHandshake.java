@@ -10,6 +10,7 @@ import io.raftlite.http.codec.WireHeaders;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -39,6 +40,7 @@ public final class LocalHandshake {
     private volatile boolean isRecovered;
     private volatile boolean hasLeader;
     private volatile String clusterName = "";
+    private final Set<NodeId> withoutBackup = ConcurrentHashMap.newKeySet();
     private final AtomicLong version = new AtomicLong();
 
     public LocalHandshake(String cluster, NodeId id, String name, long incarnation) {
@@ -71,6 +73,26 @@ public final class LocalHandshake {
     /** Returns whether a cluster differs from this node's only in that it has not started from a backup. */
     boolean isWithoutBackup(String other) {
         return clusterWithoutBackup.filter(other::equals).isPresent();
+    }
+
+    /** Records the cluster id with which a founder of another one has called. */
+    void calledWith(NodeId founder, String other) {
+        if (isWithoutBackup(other)) {
+            withoutBackup.add(founder);
+        } else {
+            withoutBackup.remove(founder);
+        }
+    }
+
+    /**
+     * Returns what the refusal of a founder shows. An empty one refuses because of its cluster id. Unless it only lacks our backup, it
+     * has another list of founders, and may bootstrap a cluster with those. So it counts as missing.
+     */
+    public Optional<Evidence> ofRefusal(NodeId founder, Refusal refusal) {
+        return refusal.evidence()
+                .map(said -> said.kind() == Evidence.Kind.EMPTY && !withoutBackup.contains(founder)
+                        ? Evidence.UNREACHABLE
+                        : said);
     }
 
     public void setAddress(URI url) {
@@ -225,6 +247,8 @@ public final class LocalHandshake {
                 WireHeaders.FRAMES_READ,
                 sent.logId(),
                 clusterName,
-                Optional.of(hasLeader));
+                Optional.of(hasLeader),
+                // A request may have waited while its configuration was replaced by another one of the same index.
+                sent.configurationIndex() == bindingConfiguration && sent.peerIncarnation() == toIncarnation);
     }
 }

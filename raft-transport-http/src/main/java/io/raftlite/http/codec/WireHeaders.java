@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param logId the id of the sender's log, which in a request of the protocol need not be committed; 0 if not given
  * @param clusterName outlasts the changes of the cluster's id; empty if not given
  * @param hasLeader whether the sender knows a leader; empty if not given, as before release 1.5
+ * @param isCommitted whether the sender knows {@code configuration} as committed; false if not given, as before release 1.6
  */
 public record WireHeaders(
         Envelope envelope,
@@ -46,7 +47,8 @@ public record WireHeaders(
         long frames,
         long logId,
         String clusterName,
-        Optional<Boolean> hasLeader) {
+        Optional<Boolean> hasLeader,
+        boolean isCommitted) {
     static final String CLUSTER = "X-Raft-Cluster";
     static final String CLUSTER_NAME = "X-Raft-Cluster-Name";
     static final String FROM = "X-Raft-From";
@@ -69,6 +71,7 @@ public record WireHeaders(
 
     static final String LOG = "X-Raft-Log";
     static final String HAS_LEADER = "X-Raft-Has-Leader";
+    static final String COMMITTED = "X-Raft-Committed";
     static final String FRAMES = "X-Raft-Frames";
 
     /** The headers that every message must have. */
@@ -110,7 +113,8 @@ public record WireHeaders(
                 0,
                 0,
                 "",
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 
     /** Returns whether the sender is a node of release 1.1 or earlier. A sender without a run id is no node. */
@@ -177,7 +181,8 @@ public record WireHeaders(
                 number(lookup, FRAMES, 0),
                 number(lookup, LOG, 0),
                 text(lookup, CLUSTER_NAME),
-                Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals));
+                Optional.ofNullable(lookup.get(HAS_LEADER)).map("true"::equals),
+                "true".equals(lookup.get(COMMITTED)));
     }
 
     /** Reads the headers of the response to {@code sent}, and refuses those that do not match it. */
@@ -280,6 +285,9 @@ public record WireHeaders(
             out.accept(CLUSTER_NAME, encode(clusterName));
         }
         hasLeader.ifPresent(has -> out.accept(HAS_LEADER, has.toString()));
+        if (isCommitted) {
+            out.accept(COMMITTED, "true");
+        }
         if (frames != 0) {
             out.accept(FRAMES, Long.toString(frames));
         }

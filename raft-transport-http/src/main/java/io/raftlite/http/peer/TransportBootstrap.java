@@ -2,6 +2,7 @@ package io.raftlite.http.peer;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
@@ -144,6 +145,14 @@ public final class TransportBootstrap implements EvidenceListener, Consumer<Mess
         } else {
             Evidence ofLog = reportLostDisk(caller, evidence);
             guarded(() -> guard.onCall(caller, ofLog));
+        }
+    }
+
+    @Override
+    public void onBar(Handshake caller) {
+        EvidenceListener listener = member;
+        if (listener != null) {
+            listener.onBar(caller);
         }
     }
 

@@ -98,6 +98,7 @@ class DuplicateDetectorTest {
                 13,
                 0,
                 "",
-                Optional.empty());
+                Optional.empty(),
+                false);
     }
 }

@@ -124,6 +124,6 @@ class PeerHealthTest {
     private static WireHeaders headers() {
         Envelope envelope = new Envelope("c", B, NodeId.of("A"), 1, 0, 0);
         return new WireHeaders(
-                envelope, "", 1, 7, WireHeaders.UNBOUND, Optional.empty(), 0, 13, 0, "", Optional.empty());
+                envelope, "", 1, 7, WireHeaders.UNBOUND, Optional.empty(), 0, 13, 0, "", Optional.empty(), false);
     }
 }

@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import io.raftlite.EntryId;
 import io.raftlite.Member;
+import io.raftlite.Outdated;
 import io.raftlite.common.ShellWord;
 import io.raftlite.replica.Replica;
 import java.io.Closeable;
@@ -54,6 +55,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private final IdentityFile identity;
     private final boolean isNew;
+    private volatile Optional<Outdated> outdated;
     private final WriteAheadLog log;
     private final CompletableFuture<IOException> diskFailure;
 
@@ -62,6 +64,7 @@ public final class DataDirectory implements AutoCloseable {
             Closeable release,
             IdentityFile identity,
             boolean isNew,
+            Optional<Outdated> outdated,
             WriteAheadLog log,
             CompletableFuture<IOException> diskFailure) {
         this.diskFailure = diskFailure;
@@ -69,6 +72,7 @@ public final class DataDirectory implements AutoCloseable {
         this.release = release;
         this.identity = identity;
         this.isNew = isNew;
+        this.outdated = outdated;
         this.log = log;
     }
 
@@ -116,11 +120,12 @@ public final class DataDirectory implements AutoCloseable {
             IdentityFile identity = isNew ? create(disk, birth, firstBytes) : read(disk);
             requireSame(birth, identity);
             requireNotCondemned(directory);
+            Optional<Outdated> outdated = isNew ? Optional.empty() : OutdatedFile.read(disk);
             if (group == null) {
                 GroupsDirectory.requireComplete(disk);
                 WriteAheadLog log = recover(disk, identity, name, tailBytes, segmentBytes, null);
                 var unused = diskFailure.thenAccept(log::halt);
-                return new DataDirectory(directory, lock::close, identity, isNew, log, diskFailure);
+                return new DataDirectory(directory, lock::close, identity, isNew, outdated, log, diskFailure);
             }
             WriteAheadLog log = group.open(
                     disk, identity.incarnation(), () -> recover(disk, identity, name, tailBytes, segmentBytes, group));
@@ -129,7 +134,13 @@ public final class DataDirectory implements AutoCloseable {
             }
             lock.close();
             return new DataDirectory(
-                    directory, () -> group.end(disk, identity.incarnation()), identity, isNew, log, diskFailure);
+                    directory,
+                    () -> group.end(disk, identity.incarnation()),
+                    identity,
+                    isNew,
+                    outdated,
+                    log,
+                    diskFailure);
         } catch (IOException failure) {
             release(lock);
             throw StorageErrors.unusable(directory, failure);
@@ -167,6 +178,7 @@ public final class DataDirectory implements AutoCloseable {
                     requireSame(birth, data.identity());
                     requireNotCondemned(directory);
                     data.requireUsable();
+                    var unused = OutdatedFile.read(new FileDisk(directory));
                     return Optional.of(data.birth());
                 }
             }
@@ -223,6 +235,15 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(directory.resolve(WIPED));
     }
 
+    Optional<Outdated> outdated() {
+        return outdated;
+    }
+
+    void storeOutdated(Optional<Outdated> proof) throws IOException {
+        OutdatedFile.write(new FileDisk(directory, diskFailure::complete), proof);
+        outdated = proof;
+    }
+
     private void mark(String name, String reason) throws IOException {
         mark(new FileDisk(directory, diskFailure::complete), name, reason);
     }
@@ -270,7 +291,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns whether this is a temporary file of a process that was killed. */
     static boolean isLeftover(String name) {
-        return LEFTOVER.matcher(name).matches() || name.equals(IDENTITY_TEMPORARY) || name.equals(DiskBench.FILE);
+        return LEFTOVER.matcher(name).matches()
+                || name.equals(IDENTITY_TEMPORARY)
+                || name.equals(OutdatedFile.TEMPORARY)
+                || name.equals(DiskBench.FILE);
     }
 
     private static void release(@Nullable DirectoryLock lock) {
@@ -324,6 +348,8 @@ public final class DataDirectory implements AutoCloseable {
         for (String unfinished : requireUnused(disk)) {
             disk.delete(unfinished);
         }
+        // An operator may have deleted only the identity and the log.
+        disk.delete(OutdatedFile.NAME);
         long incarnation = RANDOM.nextLong(1, Member.NO_DISK);
         LogRecovery.create(disk, EntryId.requireInRange("incarnation", incarnation), segmentBytes);
         IdentityFile identity = new IdentityFile(birth, incarnation);
@@ -357,12 +383,17 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static void replace(Disk disk, IdentityFile identity) throws IOException {
-        byte[] text = identity.encode().getBytes(StandardCharsets.UTF_8);
-        try (Disk.File file = disk.reserve(IDENTITY_TEMPORARY, text.length)) {
+        replace(disk, IDENTITY_TEMPORARY, IdentityFile.NAME, identity.encode());
+    }
+
+    /** Replaces a small file atomically; its name is durable after the next fsync of the directory. */
+    static void replace(Disk disk, String temporary, String name, String content) throws IOException {
+        byte[] text = content.getBytes(StandardCharsets.UTF_8);
+        try (Disk.File file = disk.reserve(temporary, text.length)) {
             file.write(0, ByteBuffer.wrap(text));
             file.fsync();
         }
-        disk.rename(IDENTITY_TEMPORARY, IdentityFile.NAME);
+        disk.rename(temporary, name);
     }
 
     /** Returns whether there are records after the header; the first segment is created full of zeroes. */

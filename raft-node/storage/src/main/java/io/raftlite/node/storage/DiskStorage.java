@@ -2,6 +2,7 @@ package io.raftlite.node.storage;
 
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
+import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.common.BlockInput;
@@ -91,6 +92,16 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public void markWiped(String reason) throws IOException {
         data.markWiped(reason);
+    }
+
+    @Override
+    public Optional<Outdated> outdated() {
+        return data.outdated();
+    }
+
+    @Override
+    public void storeOutdated(Optional<Outdated> proof) throws IOException {
+        data.storeOutdated(proof);
     }
 
     @Override

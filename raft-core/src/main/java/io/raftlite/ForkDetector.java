@@ -1,0 +1,180 @@
+package io.raftlite;
+
+import io.raftlite.Message.AppendRequest;
+import io.raftlite.Message.InstallSnapshot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices a leader of another branch of this log, and decides which branch gives way. A log forks only if a server was rolled back to an
+ * old image, and then has a quorum of its old configuration:
+ *
+ * <pre>
+ *   B, C   {A} {A B C} x
+ *   A      {A} y             was rolled back, and has elected itself
+ * </pre>
+ *
+ * <ul>
+ *   <li>If the leader's configuration descends from ours, this copy is {@linkplain Outdated.Cause#SUPERSEDED superseded}.
+ *   <li>If it is older than our committed one, this server ignores that leader. The next election here then supersedes it.
+ *   <li>Otherwise nothing shows which branch is right, and this server halts with its data.
+ * </ul>
+ *
+ * <p>The index in a {@link Handshake} never shows a fork: a transport may send it once for many requests. Nor does it show descent, because
+ * the old branch may change its members too. It only counts beside a fact that plain Raft rules out.
+ */
+final class ForkDetector {
+    private final Server server;
+    private NodeId ignored = NodeId.NONE;
+    private long ignoredTerm;
+
+    ForkDetector(Server server) {
+        this.server = server;
+    }
+
+    ForkDetector copy(Server copyOfServer) {
+        ForkDetector copy = new ForkDetector(copyOfServer);
+        copy.ignored = ignored;
+        copy.ignoredTerm = ignoredTerm;
+        return copy;
+    }
+
+    void hash(StateHash hash) {
+        hash.add(ignored).add(ignoredTerm);
+    }
+
+    /** Returns whether this server may handle the request of a leader of its own term, or of a later one. */
+    boolean admits(Message request) {
+        if (request.term() == ignoredTerm && request.envelope().from().equals(ignored)) {
+            return false;
+        }
+        NodeId leader = server.role().leader();
+        boolean isRival = request.term() == server.term()
+                && !leader.isNone()
+                && !leader.equals(request.envelope().from());
+        EntryId conflict = conflictIn(request);
+        if (!isRival && conflict == null && !hasLedAlone()) {
+            return true;
+        }
+        long theirs = request.envelope()
+                .handshake()
+                .map(Handshake::configurationIndex)
+                .orElse(0L);
+        if (descendsFromOurs(request, theirs)) {
+            server.outdated().take(Outdated.Cause.SUPERSEDED, EntryId.ZERO);
+            return false;
+        }
+        if (conflict != null && !isRival) {
+            Checks.check(
+                    theirs > 0 && theirs < committed().index(),
+                    conflict.index() < server.log().base().index()
+                            ? "no leader has other entries below the snapshot of this log; after a jump, upgrade the leader, and replace this member"
+                            : "a committed entry is never overwritten",
+                    "the leader has " + conflict + ", commit index " + server.commitIndex() + ", our " + server.log());
+            ignore(request);
+            return false;
+        }
+        return true;
+    }
+
+    private void ignore(Message request) {
+        ignored = request.envelope().from();
+        ignoredTerm = request.term();
+        server.logger()
+                .recurringWarning(
+                        ServerLogger.Tag.STATE, ignored, "ignores {}, which leads an old copy of this log", ignored);
+        if (request.term() > server.term() || server.role().leader().equals(ignored)) {
+            server.becomeFollower(request.term(), NodeId.NONE, ignored + " lacks committed entries");
+        }
+    }
+
+    private ConfigurationHistory.At committed() {
+        return server.configurations().at(server.immutableIndex());
+    }
+
+    /** Returns an entry of the leader that no log with our committed entries can have; null if the request shows none. */
+    private @Nullable EntryId conflictIn(Message request) {
+        if (request instanceof InstallSnapshot offer) {
+            SnapshotMeta snapshot = offer.snapshot();
+            return contradicts(snapshot.last()) || lacksConfiguration(snapshot) ? snapshot.last() : null;
+        }
+        if (!(request instanceof AppendRequest append)) {
+            return null;
+        }
+        EntryId base = server.log().base();
+        for (Entry entry : append.entries()) {
+            if (entry.index() > server.immutableIndex()) {
+                break;
+            }
+            // Terms never fall along a log, so an entry below the base has a later term only in the gap of a jump.
+            boolean isTooLate = entry.index() < base.index() && entry.term() > base.term() && Jump.of(entry) == null;
+            if (isTooLate || contradicts(entry.id())) {
+                return entry.id();
+            }
+        }
+        return contradicts(append.previous()) ? append.previous() : null;
+    }
+
+    private boolean lacksConfiguration(SnapshotMeta snapshot) {
+        ConfigurationHistory.At ours = committed();
+        return snapshot.index() >= ours.index()
+                && snapshot.configurationIndex() < ours.index()
+                && snapshot.configuration().recoveries() == ours.configuration().recoveries();
+    }
+
+    private boolean contradicts(EntryId theirs) {
+        return theirs.index() >= server.log().base().index()
+                && theirs.index() <= server.immutableIndex()
+                && !server.log().matches(theirs);
+    }
+
+    /** Returns whether this disk is the only voter, and does not just replay a time in which it was. */
+    boolean mayCommitAlone() {
+        return isOnlyVoterIn(server.configuration())
+                && !server.knownCommit().isBeyond(server.log().lastIndex());
+    }
+
+    private boolean isOnlyVoterIn(Configuration configuration) {
+        return configuration.voters().equals(List.of(server.self()))
+                && !configuration.isJoint()
+                && configuration.incarnationOf(server.self()) == server.config().incarnation();
+    }
+
+    /**
+     * Returns whether this server leads the current term as the only voter, or did before its restart. No other server can then lead this
+     * term or a later one: it needs this vote, or a configuration that this disk has stored.
+     */
+    private boolean hasLedAlone() {
+        if (!server.votedFor().equals(server.self()) || !mayCommitAlone()) {
+            return false;
+        }
+        // The leader of a term that has begun in this configuration has had our vote.
+        RaftLog log = server.log();
+        long configurationTerm = log.term(Math.max(log.base().index(), aloneSince()));
+        return server.role() instanceof Leader
+                || (log.lastId().term() == server.term() && configurationTerm < server.term());
+    }
+
+    /** Returns the index since which this server is the only voter. The old branch may have added learners or changed addresses since. */
+    private long aloneSince() {
+        return server.configurations().since(this::isOnlyVoterIn);
+    }
+
+    private boolean descendsFromOurs(Message request, long theirs) {
+        if (server.founding().committedId() == LogId.NONE) {
+            return false;
+        }
+        if (mayCommitAlone()) {
+            return theirs > aloneSince();
+        }
+        long ours = server.configurations().latest().index();
+        if (theirs <= ours || !(request instanceof AppendRequest append)) {
+            return false;
+        }
+        // Two logs with entries of one term agree up to the earlier of them. Both branches may have used our last term.
+        EntryId shared = server.log().floor(append.previous());
+        return shared.term() == append.previous().term()
+                && shared.term() < server.log().lastId().term()
+                && Math.min(shared.index(), append.previous().index()) >= ours;
+    }
+}
