@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.ports.FreePorts;
@@ -16,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The status names the bootstrap policy only where it has a meaning. */
+/** What the status says about the bootstrap: the policy where it has a meaning, and who is missing. */
 @SuppressWarnings("try")
 class BootstrapStatusTest {
     private final URI url = URI.create("http://localhost:" + FreePorts.next());
@@ -46,6 +47,26 @@ class BootstrapStatusTest {
                 RaftNode b = RaftNode.start(joining, new Sum())) {
             assertThat(status(url, "")).contains("\"bootstrap\":\"majority\"");
             assertThat(status(other, "")).doesNotContain("\"bootstrap\":");
+        }
+    }
+
+    @Test
+    void a_founder_with_another_list_of_founders_counts_as_missing() throws Exception {
+        URI other = URI.create("http://localhost:" + FreePorts.next());
+        URI absent = URI.create("http://localhost:" + FreePorts.next());
+        NodeConfig ofTwo = NodeConfig.builder("shop", "A", Map.of("A", url, "B", other))
+                .data(data.resolve("A"))
+                .bootstrap(Bootstrap.ALL)
+                .build();
+        NodeConfig ofThree = NodeConfig.builder("shop", "B", Map.of("A", url, "B", other, "C", absent))
+                .data(data.resolve("B"))
+                .build();
+
+        try (RaftNode b = RaftNode.start(ofThree, new Sum());
+                RaftNode a = RaftNode.start(ofTwo, new Sum())) {
+            await().atMost(1, MINUTES).until(() -> status(url, "").contains("foreign-cluster"));
+
+            assertThat(status(url, "")).contains("\"founder-missing\"");
         }
     }
 
