@@ -2,6 +2,7 @@ package io.raftlite.node;
 
 import io.raftlite.Bootstrap;
 import io.raftlite.Clock;
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
@@ -301,6 +302,11 @@ public final class SimulatedEngine implements CallContext, Callee, Inbox {
         @Override
         public void onCall(NodeId caller, Evidence evidence) {
             loop.execute(() -> member.bootstrap().onCall(caller, evidence));
+        }
+
+        @Override
+        public void onBar(Handshake caller) {
+            loop.call(replica -> replica.committedAt(caller));
         }
 
         @Override
