@@ -11,16 +11,20 @@ import io.raftlite.Envelope;
 import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftException;
+import io.raftlite.RepairStep;
 import io.raftlite.driver.PeerRefusal;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.http.HttpMemberTransport;
 import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Replica;
 import io.raftlite.typed.TypedMachine;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -242,6 +246,33 @@ class DriverOverHttpTest {
         change(new ConfigurationChange.Add(NodeId.of("B"), addresses.get("B").toString(), true));
 
         await().atMost(RunningProcess.LIMIT).until(() -> machines.get("B").text.equals("recovered"));
+    }
+
+    @Test
+    void a_barred_member_serves_no_read_even_after_a_restart_until_it_is_repaired() throws Exception {
+        NodeId barred = NodeId.of("C");
+        IDS.forEach(id -> start(id, id));
+        write("first");
+        await().atMost(RunningProcess.LIMIT).until(() -> machines.get("C").text.equals("first"));
+        stop("C");
+        RepairStep bar = new RepairStep(RepairStep.Kind.BAR, barred, 0, /* force= */ true);
+        atLeader(leader -> leader.call((replica, result) -> replica.repair(bar, result)));
+        start("C", "C");
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("C").outdated().isPresent());
+
+        stop("C");
+        start("C", "C");
+
+        assertThat(members.get("C").outdated()).map(Outdated::cause).contains(Outdated.Cause.BARRED);
+        assertThatThrownBy(() -> members.get("C")
+                        .call((replica, result) -> replica.read(ByteBuffer.allocate(0), Consistency.STALE, 0, result))
+                        .get(1, MINUTES))
+                .hasCauseInstanceOf(RaftException.NotLeader.class);
+        atLeader(leader -> leader.repair(barred));
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> members.get("C").outdated().isEmpty());
+        assertThat(directory.resolve("C/outdated")).doesNotExist();
     }
 
     private void awaitRefusal(String at, String peer, PeerRefusal.Reason reason) {
