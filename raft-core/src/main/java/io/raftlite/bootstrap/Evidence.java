@@ -11,8 +11,15 @@ import io.raftlite.Handshake;
  * @param hasLeader whether it knows a leader of its log
  * @param knowsOtherDisk whether its log records another incarnation of this node
  * @param address where it is reached, for advice; empty if that is not known
+ * @param isOfSameLog whether its call has shown the log id of this node
  */
-public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, boolean knowsOtherDisk, String address) {
+public record Evidence(
+        Kind kind,
+        boolean isOfSameCluster,
+        boolean hasLeader,
+        boolean knowsOtherDisk,
+        String address,
+        boolean isOfSameLog) {
 
     /** What the node has. */
     public enum Kind {
@@ -36,6 +43,11 @@ public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, bo
     public static final Evidence EMPTY = of(Kind.EMPTY);
     public static final Evidence BACKUP = of(Kind.BACKUP);
 
+    /** The evidence of a node that has not shown the log id of this one. */
+    public Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, boolean knowsOtherDisk, String address) {
+        this(kind, isOfSameCluster, hasLeader, knowsOtherDisk, address, false);
+    }
+
     /** Returns the evidence of a node about which nothing else is known. */
     public static Evidence of(Kind kind) {
         return new Evidence(kind, false, false, false, "");
@@ -55,7 +67,9 @@ public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, bo
         boolean isBehind = isOfSameCluster
                 && sender.logId() == own.logId()
                 && sender.configurationIndex() <= own.configurationIndex();
-        return ofLog(isOfSameCluster, hasLeader, own.isCalledWipedBy(sender) && !isBehind);
+        boolean isOfSameLog = isOfSameCluster && own.logId() != 0 && sender.logId() == own.logId();
+        return new Evidence(
+                Kind.LOG, isOfSameCluster, hasLeader, own.isCalledWipedBy(sender) && !isBehind, "", isOfSameLog);
     }
 
     /** Returns whether a handshake shows a log. Only a leader appends a configuration, and a recovery gives a log an id. */
@@ -79,7 +93,7 @@ public record Evidence(Kind kind, boolean isOfSameCluster, boolean hasLeader, bo
     }
 
     public Evidence at(String url) {
-        return new Evidence(kind, isOfSameCluster, hasLeader, knowsOtherDisk, url);
+        return new Evidence(kind, isOfSameCluster, hasLeader, knowsOtherDisk, url, isOfSameLog);
     }
 
     public boolean hasLog() {

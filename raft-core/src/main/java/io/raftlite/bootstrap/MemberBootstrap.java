@@ -143,6 +143,11 @@ public final class MemberBootstrap {
     /** See {@link EvidenceListener#onCall}. Throws the cause if the member must halt. */
     public void onCall(NodeId caller, Evidence evidence) {
         decide(replica.status());
+        if (stage == Stage.ALONE && evidence.isOfSameLog() && evidence.knowsOtherDisk()) {
+            // This is no second log, but an old copy of the caller's.
+            replica.markOutdated(Outdated.superseded(replica.status()));
+            return;
+        }
         guard.onCall(caller, evidence);
         isCalledWiped |= evidence.knowsOtherDisk() && evidence.isOfSameCluster();
         execute();

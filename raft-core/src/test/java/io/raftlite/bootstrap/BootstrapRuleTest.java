@@ -76,7 +76,8 @@ class BootstrapRuleTest {
                 node -> node.hasLog() && node.isOfSameCluster() && node.hasLeader();
             case "has a log ²" -> node -> node.hasLog() && !(self.awaited().isEmpty() && isReplaced(node, self));
             case "is a founder with a backup that this node lacks" -> node -> node.kind() == Kind.BACKUP;
-            case "is a founder that has not responded, cannot be reached, or is starting" -> Evidence::isUnknown;
+            case "is a founder that has not responded, cannot be reached, is starting, or has another list of founders" ->
+                Evidence::isUnknown;
             case "is a founder that has had less than two election timeouts to respond" ->
                 node -> node.kind() == Kind.NO_RESPONSE;
             default -> throw new AssertionError("give this phrase its meaning: " + phrase);

@@ -9,6 +9,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
 import io.raftlite.Envelope;
 import io.raftlite.Handshake;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Outdated;
@@ -273,6 +274,28 @@ class DriverOverHttpTest {
         await().atMost(RunningProcess.LIMIT)
                 .until(() -> members.get("C").outdated().isEmpty());
         assertThat(directory.resolve("C/outdated")).doesNotExist();
+    }
+
+    @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks of a member report their own failures.
+    void an_only_founder_whose_own_log_has_barred_it_is_an_old_copy_and_no_second_log() throws Exception {
+        ReplicaDriver old = ReplicaDriver.builder("A", List.of("A"), new Last())
+                .storage(DiskStorage.in(directory))
+                .transport(
+                        HttpMemberTransport.listening(Map.of("A", URI.create("http://127.0.0.1:" + FreePorts.next()))))
+                .clock(System::nanoTime)
+                .start(pool::schedule);
+        members.put("A", old);
+        write("first");
+        await().atMost(RunningProcess.LIMIT).until(() -> old.status().logId() != 0);
+        Envelope ofLeader = new Envelope(old.config().cluster(), NodeId.of("B"), NodeId.of("A"), 7, 1, 1)
+                .with(new Handshake(7, Member.NO_DISK, old.status().logId(), 20));
+
+        old.receive(new Message.Heartbeat(ofLeader, 2, 19, 0));
+
+        await().atMost(RunningProcess.LIMIT)
+                .until(() -> old.outdated().isPresent() || old.stopped().isDone());
+        assertThat(old.outdated()).map(Outdated::cause).contains(Outdated.Cause.SUPERSEDED);
     }
 
     private void awaitRefusal(String at, String peer, PeerRefusal.Reason reason) {

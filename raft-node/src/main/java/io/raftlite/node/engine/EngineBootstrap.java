@@ -149,6 +149,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         loop.execute(() -> member().onCall(caller, evidence));
         if (evidence.knowsOtherDisk()
                 && !evidence.hasLeader()
+                && !evidence.isOfSameLog()
                 && birth.initial().members().size() == 1) {
             askForLeader(caller, evidence);
         }
