@@ -9,6 +9,9 @@ module io.raftlite.common {
 
     // Not only to named modules, because raft-storage may be on the class path.
     exports io.raftlite.common;
+    exports io.raftlite.health to
+            io.raftlite.client,
+            io.raftlite.node;
     exports io.raftlite.placement to
             io.raftlite.client,
             io.raftlite.node;

@@ -46,11 +46,11 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
 
     /** Judges a cluster by the status of its nodes alone. */
     public ClusterStatus(List<NodeStatus> nodes) {
-        this(Diagnosis.of(nodes, List.of(), List.of(), List.of()));
+        this(nodes, Diagnosis.of(nodes, List.of(), List.of(), List.of()));
     }
 
-    private ClusterStatus(ClusterStatus judged) {
-        this(judged.nodes, judged.health, judged.findings);
+    private ClusterStatus(List<NodeStatus> nodes, ClusterStatus judged) {
+        this(nodes, judged.health, judged.findings);
     }
 
     /**
@@ -69,19 +69,18 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
                                 : StatusReport.of(url, json))));
         failures.forEach((url, failure) -> {
             boolean isConnected = !"Connect timed out".equals(failure.getMessage());
-            reports.add(
-                    StatusReport.unreachable(url, UnreachableReason.problem(new HttpFailure(failure, isConnected))));
+            reports.add(StatusReport.unreachable(url, new HttpFailure(failure, isConnected)));
         });
         return new StatusAggregator(reports).status(false);
     }
 
     /**
-     * Returns the leader. If several nodes claim to lead, it is the one with the highest term. A leader that the client
+     * Returns the leader. If several nodes claim to lead, it is the one with the highest term, but never an old copy. A leader that the client
      * cannot reach is included if other nodes follow it and the cluster takes commands.
      */
     public Optional<NodeStatus> leader() {
         return nodes.stream()
-                .filter(node -> node.role().equals(NodeStatuses.LEADER))
+                .filter(node -> node.role().equals(NodeStatuses.LEADER) && !NodeStatuses.isOutdated(node))
                 .max(Comparator.comparing(NodeStatus::reachable).thenComparing(NodeStatus::term));
     }
 
@@ -96,16 +95,9 @@ public record ClusterStatus(List<NodeStatus> nodes, Health health, List<Finding>
                 .orElse(0L);
     }
 
-    /** Returns how many of the voters that follow the leader, and do not stall, may fail before the cluster takes no more commands. */
+    /** Returns how many more voters may fail. A voter that stalls, has a full disk, or needs a repair counts as failed already. */
     public int tolerates() {
-        List<NodeStatus> voters = nodes.stream().filter(NodeStatus::voter).toList();
-        int working = (int) voters.stream()
-                .filter(node -> !NodeStatuses.isStalled(node))
-                .filter(node -> node.isVouchedFor()
-                        || leader().filter(leading -> node.reachable() && Diagnosis.follows(node, leading))
-                                .isPresent())
-                .count();
-        return Math.max(0, working - voters.size() / 2 - 1);
+        return Math.max(0, NodeStatuses.health(this).tolerates());
     }
 
     /** Returns one sentence with the health of the cluster: its worst problem, if it has any, and what to do. */

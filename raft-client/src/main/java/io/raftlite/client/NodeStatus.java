@@ -26,6 +26,8 @@ import java.net.URI;
  * @param underWay why it stalls, the progress of a snapshot that it saves or receives, why commands were slow there within the last
  *     minute, or why it does not vote yet, in words; empty for none
  * @param version the release of its program; empty if it does not respond
+ * @param problemCode identifies {@code problem} for programs, such as {@code stopped} or {@code unauthorized}; empty if there is none
+ * @param health its state as a member, such as {@code ok}, {@code down} or {@code disk-full}; {@code troubleshooting.md} lists all
  */
 public record NodeStatus(
         URI url,
@@ -42,7 +44,46 @@ public record NodeStatus(
         String refusal,
         boolean diskFull,
         String underWay,
-        String version) {
+        String version,
+        String problemCode,
+        String health) {
+    /** Creates a status whose codes are empty. */
+    public NodeStatus(
+            URI url,
+            String id,
+            String name,
+            boolean voter,
+            boolean reachable,
+            String problem,
+            String role,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            String leaderId,
+            String refusal,
+            boolean diskFull,
+            String underWay,
+            String version) {
+        this(
+                url,
+                id,
+                name,
+                voter,
+                reachable,
+                problem,
+                role,
+                term,
+                commitIndex,
+                appliedIndex,
+                leaderId,
+                refusal,
+                diskFull,
+                underWay,
+                version,
+                "",
+                "");
+    }
+
     /** Creates the status of a node whose release is not known. */
     public NodeStatus(
             URI url,

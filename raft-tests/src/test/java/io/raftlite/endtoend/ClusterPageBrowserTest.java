@@ -33,7 +33,8 @@ class ClusterPageBrowserTest {
               ({id, name: 'raft-lite-' + i, url: location.origin, zone: 'eu-1' + 'abc'[i % 3], up: true, freeBytes: 5e10}));
             const groups = Array.from({length: 1000}, (_, i) => ({
               name: 'tenant-' + i, bytes: 1e6, tolerates: 1, move: i === 800 ? {from: 'C', to: 'F'} : null,
-              replicas: [0, 1, i === 700 ? 3 : 2].map(k => ({node: nodes[(i + k) % 6].id, voter: true,
+              replicas: [0, 1, i === 700 ? 3 : 2].map(k => ({node: nodes[(i + k) % 6].id, voter: true, reliable: true,
+                health: i === 900 && k === 1 ? 'lagging' : 'ok',
                 state: k === 0 ? 'leader' : i === 900 && k === 1 ? 'lagging' : 'follower'}))}));
             const real = fetch;
             window.fetch = (url, options) =>

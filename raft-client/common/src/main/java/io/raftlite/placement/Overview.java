@@ -1,5 +1,8 @@
 package io.raftlite.placement;
 
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
+import io.raftlite.health.Observation;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupNode;
@@ -17,12 +20,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Combines the catalog with the lists of the nodes that have responded. Any other node counts as down. */
 public final class Overview {
@@ -46,14 +52,23 @@ public final class Overview {
 
     private final Map<String, Node> nodes = new TreeMap<>();
 
-    /** The states of the copies that have a fault, by the id of their node and the name of their group. */
-    private final Map<List<String>, String> faults = new HashMap<>();
+    /** The faults of copies, by the id of their node and the name of their group. */
+    private final Map<List<String>, Condition> faults = new HashMap<>();
+
+    /** The ids of the nodes that run on an empty disk. */
+    private final Set<String> wiped = new HashSet<>();
+
+    /** A member of a group, with the id of its node. */
+    private record Observed(String node, boolean leads, Observation observation) {}
 
     private Overview(Collection<GroupsResponse> responses, List<GroupNode> known) {
         for (GroupsResponse list : responses) {
             String id = idOf(list);
-            list.faults().forEach(fault -> faults.put(List.of(id, fault.group()), state(fault)));
-            if (hasLostData(list, known)) {
+            list.faults()
+                    .forEach(fault ->
+                            faults.put(List.of(id, fault.group()), new Condition(fault.code(), fault.detail(), true)));
+            if (hasEmptyDisk(list, known)) {
+                wiped.add(id);
                 continue;
             }
             lists.put(id, list);
@@ -89,7 +104,7 @@ public final class Overview {
      * Returns whether a node runs on an empty disk. It counts as down, because the others refuse it. A node registers in the catalog
      * only after it has heard from a leader, so it cannot be in term 0 again unless it has lost its data.
      */
-    private static boolean hasLostData(GroupsResponse list, List<GroupNode> known) {
+    private static boolean hasEmptyDisk(GroupsResponse list, List<GroupNode> known) {
         return list.groups().stream().anyMatch(copy -> copy.name().equals(OverviewResponse.CATALOG) && copy.term() == 0)
                 && known.stream()
                         .anyMatch(node ->
@@ -112,17 +127,17 @@ public final class Overview {
 
     /** Adds the fixed groups whose nodes are all down. The catalog knows who has started them, but not who votes. */
     private void addFixedGroupsThatAreDown(List<GroupNode> known, Map<String, Group> groups) {
-        Map<String, List<Replica>> registered = new TreeMap<>();
+        Map<String, List<Observed>> registered = new TreeMap<>();
         for (GroupNode node : known) {
             for (String name : node.fixedGroups().orElse(List.of())) {
                 registered
                         .computeIfAbsent(name, first -> new ArrayList<>())
-                        .add(new Replica(node.id(), !node.standby(), Replica.DOWN));
+                        .add(new Observed(node.id(), false, observe(name, node.id(), !node.standby())));
             }
         }
         registered.forEach((name, replicas) -> {
             if (replicas.stream().noneMatch(replica -> lists.containsKey(replica.node()))) {
-                groups.putIfAbsent(name, new Group(name, "", "", 0, tolerates(replicas), replicas, Optional.empty()));
+                groups.putIfAbsent(name, judge(name, "", replicas, Optional.empty()));
             }
         });
     }
@@ -158,18 +173,9 @@ public final class Overview {
 
     /** Takes the members from the catalog, because that decides which moves are possible. */
     private Group created(CatalogResponse.Group group) {
-        List<Replica> replicas =
-                replicas(group.name(), group.members(), member -> member.voter().orElse(true));
-        return new Group(
-                group.name(),
-                group.id(),
-                group.kind(),
-                bytes(group.name()),
-                tolerates(replicas),
-                replicas,
-                group.move()
-                        .map(move -> new OverviewResponse.Move(
-                                move.from().id(), move.to().id())));
+        List<Observed> members =
+                observe(group.name(), group.members(), member -> member.voter().orElse(true));
+        return judge(group.name(), group.kind(), members, Optional.of(group));
     }
 
     /** Describes a group that the catalog does not list: a fixed group, or the catalog itself. */
@@ -181,18 +187,40 @@ public final class Overview {
                 .orElseGet(() -> copy(name, nodeOf(member))
                         .filter(copy -> copy.role().equals(Replica.LEARNER))
                         .isEmpty());
-        List<Replica> replicas = replicas(name, newest.members(), isVoter);
         String kind = name.equals(OverviewResponse.CATALOG) ? name : "";
-        return new Group(name, "", kind, bytes(name), tolerates(replicas), replicas, Optional.empty());
+        return judge(name, kind, observe(name, newest.members(), isVoter), Optional.empty());
     }
 
-    private List<Replica> replicas(String group, List<GroupNode> members, Predicate<GroupNode> isVoter) {
+    private List<Observed> observe(String group, List<GroupNode> members, Predicate<GroupNode> isVoter) {
         members.forEach(member -> nodes.computeIfAbsent(nodeOf(member), id -> node(member, /* isHost= */ false)));
         Optional<GroupsResponse.Group> leader = newest(group).filter(Overview::isLeader);
+        List<String> lagging = leader.flatMap(GroupsResponse.Group::details)
+                .map(GroupDetails::lagging)
+                .orElse(List.of());
         return members.stream()
-                .map(member -> new Replica(
-                        nodeOf(member), isVoter.test(member), state(group, member, isVoter.test(member), leader)))
+                .map(member -> new Observed(
+                        nodeOf(member),
+                        leader.isPresent() && leader.equals(copy(group, nodeOf(member))),
+                        observe(group, nodeOf(member), isVoter.test(member))
+                                .with(MemberHealth.LAGGING, lagging.contains(member.id()))))
                 .toList();
+    }
+
+    private Observation observe(String group, String node, boolean isVoter) {
+        Optional<GroupsResponse.Group> copy = copy(group, node);
+        List<Condition> conditions = new ArrayList<>();
+        fault(group, node).ifPresent(conditions::add);
+        copy.flatMap(GroupsResponse.Group::details).ifPresent(details -> conditions.addAll(details.conditions()));
+        return Observation.of(isVoter, conditions)
+                .with(lists.containsKey(node) ? MemberHealth.STARTING : MemberHealth.DOWN, copy.isEmpty())
+                .with(MemberHealth.REFUSED, wiped.contains(node))
+                .with(
+                        MemberHealth.HALTED,
+                        copy.filter(GroupsResponse.Group::halted).isPresent());
+    }
+
+    private Optional<Condition> fault(String group, String node) {
+        return Optional.ofNullable(faults.get(List.of(node, group)));
     }
 
     /** Returns the id of a member's node. In a fixed group, the member may have another id than in the catalog. */
@@ -207,43 +235,48 @@ public final class Overview {
                 .orElse(member.id());
     }
 
-    private String state(String group, GroupNode member, boolean isVoter, Optional<GroupsResponse.Group> leader) {
-        String node = nodeOf(member);
-        Optional<GroupsResponse.Group> copy = copy(group, node);
-        String fault = faults.get(List.of(node, group));
-        if (fault != null) {
-            return fault;
-        }
-        if (copy.isEmpty()) {
-            return lists.containsKey(node) ? Replica.STARTING : Replica.DOWN;
-        }
-        if (copy.get().halted()) {
-            return Replica.HALTED;
-        }
-        if (copy.equals(leader)) {
-            return Replica.LEADER;
-        }
-        if (leader.flatMap(GroupsResponse.Group::details)
-                .filter(details -> details.lagging().contains(member.id()))
-                .isPresent()) {
-            return Replica.LAGGING;
-        }
-        return isVoter ? Replica.FOLLOWER : Replica.LEARNER;
+    private Group judge(String name, String kind, List<Observed> members, Optional<CatalogResponse.Group> entry) {
+        GroupHealth health = GroupHealth.of(
+                members.stream().map(Observed::observation).toList(),
+                newest(name).filter(Overview::isLeader).isPresent());
+        List<Replica> replicas = IntStream.range(0, members.size())
+                .mapToObj(i -> replica(members.get(i), health.members().get(i)))
+                .toList();
+        return new Group(
+                name,
+                entry.map(CatalogResponse.Group::id).orElse(""),
+                kind,
+                bytes(name),
+                health.tolerates(),
+                replicas,
+                entry.flatMap(CatalogResponse.Group::move)
+                        .map(move -> new OverviewResponse.Move(
+                                move.from().id(), move.to().id())));
     }
 
-    private static String state(GroupsResponse.Fault fault) {
-        Condition condition = new Condition(fault.code(), fault.detail(), true);
-        return condition.is(ConditionCode.REFUSED)
-                ? Replica.REFUSED
-                : condition.isDamage() ? Replica.DAMAGED : Replica.FAILED;
+    private static Replica replica(Observed observed, GroupHealth.Member member) {
+        String state = observed.leads() && member.takesPart() ? Replica.LEADER : state(member);
+        return new Replica(
+                observed.node(),
+                member.isVoter(),
+                state,
+                member.state().code(),
+                member.state().isReliable());
     }
 
-    private static long tolerates(List<Replica> replicas) {
-        List<Replica> voters = replicas.stream().filter(Replica::voter).toList();
-        long running = voters.stream()
-                .filter(voter -> !voter.hasFailed() && !voter.state().equals(Replica.STARTING))
-                .count();
-        return running - (voters.size() / 2 + 1);
+    /** Clients that were generated from {@code openapi.json} accept no new value here. */
+    private static String state(GroupHealth.Member member) {
+        String role = member.isVoter() ? Replica.FOLLOWER : Replica.LEARNER;
+        return switch (member.state()) {
+            case OUTDATED, DAMAGED -> Replica.DAMAGED;
+            case FAILED -> Replica.FAILED;
+            case HALTED -> Replica.HALTED;
+            case REFUSED -> Replica.REFUSED;
+            case DOWN -> Replica.DOWN;
+            case STARTING -> Replica.STARTING;
+            case DISCONNECTED, DISK_FULL, STALLED, LAGGING -> Replica.LAGGING;
+            case STOPPING, NO_LEADER, WARNING, OK -> member.is(MemberHealth.LAGGING) ? Replica.LAGGING : role;
+        };
     }
 
     private long bytes(String group) {
@@ -258,8 +291,15 @@ public final class Overview {
         return Optional.ofNullable(copies.getOrDefault(group, Map.of()).get(node));
     }
 
+    /** An outdated copy may have the highest term, so it is the last choice. */
     private Optional<GroupsResponse.Group> newest(String group) {
-        return copies.getOrDefault(group, Map.of()).values().stream().max(BY_KNOWLEDGE);
+        Comparator<String> outdatedFirst = Comparator.comparing(node -> fault(group, node)
+                .filter(fault -> fault.is(ConditionCode.OUTDATED))
+                .isEmpty());
+        return copies.getOrDefault(group, Map.of()).entrySet().stream()
+                .max(Map.Entry.<String, GroupsResponse.Group>comparingByKey(outdatedFirst)
+                        .thenComparing(Map.Entry::getValue, BY_KNOWLEDGE))
+                .map(Map.Entry::getValue);
     }
 
     private static boolean isLeader(GroupsResponse.Group copy) {

@@ -61,8 +61,13 @@ public record GroupsResponse(
      *
      * @param bytes the log, the snapshots and the database of this copy
      * @param lagging the members that are far behind, or do not respond; only a leader knows them
+     * @param conditions what is wrong with this copy; empty before release 1.6
      */
-    public record GroupDetails(long bytes, List<String> voters, List<String> lagging) implements Inline {}
+    public record GroupDetails(
+            long bytes,
+            List<String> voters,
+            List<String> lagging,
+            @Omitted List<StatusResponse.Condition> conditions) implements Inline {}
 
     /**
      * A group, as this node's member of it sees it.

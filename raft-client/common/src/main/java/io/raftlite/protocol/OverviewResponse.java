@@ -86,13 +86,15 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
      * The member of a group at one node.
      *
      * @param state one of the constants of this record
+     * @param health the code of its {@code MemberHealth}
+     * @param reliable whether the group can rely on it when another member fails
      */
-    public record Replica(String node, boolean voter, String state) {
+    public record Replica(String node, boolean voter, String state, String health, boolean reliable) {
         public static final String LEADER = "leader";
         public static final String FOLLOWER = "follower";
         public static final String LEARNER = "learner";
 
-        /** It runs, but is far behind its leader, or does not respond to it. */
+        /** It runs, but does not keep up with its leader. */
         public static final String LAGGING = "lagging";
 
         /** Its node runs, but has not opened the group. */
@@ -109,9 +111,14 @@ public record OverviewResponse(List<Node> nodes, List<Group> groups) {
         public static final String HALTED = "halted";
         public static final String DOWN = "down";
 
+        /** Creates the replica of a plan, whose health nobody has judged. */
+        public Replica(String node, boolean voter, String state) {
+            this(node, voter, state, "", false);
+        }
+
         /** Returns whether it stays away until somebody repairs it. */
         public boolean hasFailed() {
-            return List.of(DOWN, HALTED, REFUSED, DAMAGED, FAILED).contains(state);
+            return List.of(DOWN, HALTED, REFUSED, DAMAGED, FAILED).contains(state) || health.equals(DAMAGED);
         }
     }
 

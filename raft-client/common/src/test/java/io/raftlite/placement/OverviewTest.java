@@ -65,7 +65,8 @@ class OverviewTest {
         assertThat(cluster.nodes()).extracting(Node::id, Node::up).containsExactly(tuple("D", true));
         assertThat(cluster.groups())
                 .flatExtracting(Group::replicas)
-                .containsExactly(new Replica("D", true, "leader"), new Replica("D", true, "leader"));
+                .containsExactly(
+                        new Replica("D", true, "leader", "ok", true), new Replica("D", true, "leader", "ok", true));
     }
 
     @Test
@@ -139,5 +140,30 @@ class OverviewTest {
         assertThat(cluster.groups())
                 .extracting(Group::name, Group::tolerates, Group::voters)
                 .containsExactly(tuple("lost", -1L, List.of("B")));
+    }
+
+    @Test
+    void a_group_whose_disks_are_all_full_keeps_its_leader_and_its_quorum() {
+        String full = "{id: %s, groups: [{name: orders, role: %s, bytes: 1, conditions: [{code: disk-full}]}]}";
+
+        Group orders = overview(
+                        full.formatted("A", "leader"), full.formatted("B", "follower"), full.formatted("C", "follower"))
+                .groups()
+                .get(0);
+
+        assertThat(orders.replicas()).extracting(Replica::state).containsExactly("leader", "lagging", "lagging");
+        assertThat(orders.tolerates()).isZero();
+    }
+
+    @Test
+    void an_outdated_copy_in_a_higher_term_does_not_hide_the_leader() {
+        Group orders = overview(
+                        "{id: A, groups: [{name: orders, role: follower, term: 9}], faults: [{group: orders, code: outdated}]}",
+                        "{id: B, groups: [{name: orders, role: leader, term: 3}]}",
+                        "{id: C, groups: [{name: orders, role: follower, term: 3}]}")
+                .groups()
+                .get(0);
+
+        assertThat(orders.replicas()).extracting(Replica::state).containsExactly("damaged", "leader", "follower");
     }
 }

@@ -6,13 +6,18 @@ import io.raftlite.client.Members;
 import io.raftlite.client.MovePlan;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.ZoneFindings;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
+import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +84,7 @@ public final class NodeRemoval {
     }
 
     public SortedSet<String> remove(Duration wait) throws InterruptedException {
+        OverviewResponse before = new GroupRequests(cluster).overview();
         inEachGroup(groups -> moveAway(groups, wait), (group, members, oldId) -> {
             boolean wasVoter = members.members()
                     .find(oldId)
@@ -86,7 +92,7 @@ public final class NodeRemoval {
                     .isPresent();
             Members rest = members.make("remove", oldId);
             if (wasVoter) {
-                shrunk.computeIfAbsent(tolerance(rest), same -> new ArrayList<>())
+                shrunk.computeIfAbsent(tolerance(rest, group.name(), before), same -> new ArrayList<>())
                         .add(group.name());
             }
         });
@@ -159,12 +165,18 @@ public final class NodeRemoval {
                                 ", such groups lose a voter instead"));
     }
 
-    private static String tolerance(Members members) {
-        List<Members.Member> voters =
-                members.all().stream().filter(Members.Member::isVoter).toList();
-        long running = voters.stream().filter(Members.Member::reachable).count();
-        return DisplayText.count(voters.size(), "voter") + ", and tolerating "
-                + DisplayText.count(Math.max(0, running - (voters.size() / 2 + 1)), "failure");
+    /** Returns what a group tolerates with these members. The overview knows the faults that their leader does not see. */
+    public static String tolerance(Members members, String group, OverviewResponse overview) {
+        Map<String, MemberHealth> states = new HashMap<>();
+        overview.groups().stream()
+                .filter(listed -> listed.name().equals(group))
+                .flatMap(listed -> listed.replicas().stream())
+                .forEach(replica -> MemberHealth.ofCode(replica.health())
+                        .filter(MemberLists::outlastsChange)
+                        .ifPresent(state -> states.put(replica.node(), state)));
+        GroupHealth health = MemberLists.health(members, states);
+        return DisplayText.count(health.voters(), "voter") + ", and tolerating "
+                + DisplayText.count(Math.max(0, health.tolerates()), "failure");
     }
 
     private boolean move(MovePlan plan, Duration wait) throws InterruptedException {

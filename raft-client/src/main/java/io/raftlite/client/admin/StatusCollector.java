@@ -14,9 +14,9 @@ import io.raftlite.client.doctor.SecurityFindings;
 import io.raftlite.client.doctor.StatusAggregator;
 import io.raftlite.client.doctor.StatusReport;
 import io.raftlite.client.doctor.Survey;
-import io.raftlite.client.doctor.UnreachableReason;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.time.Duration;
@@ -66,7 +66,8 @@ public final class StatusCollector {
     /** If too few nodes can be reached from here, a read through the reachable ones decides whether the cluster takes commands. */
     private CompletableFuture<ClusterStatus> judge(StatusAggregator aggregator) {
         ClusterStatus status = aggregator.status(false);
-        return status.health() == ClusterStatus.Health.UNAVAILABLE
+        // An old copy that leads would serve that read.
+        return status.health() == ClusterStatus.Health.UNAVAILABLE && !aggregator.isSplit()
                 ? isServed(aggregator.asked()).thenApply(aggregator::status)
                 : CompletableFuture.completedFuture(status);
     }
@@ -105,7 +106,9 @@ public final class StatusCollector {
                 AdminRequests members = cluster.group(group.name());
                 asked.put(
                         group,
-                        new StatusCollector(members).survey().whenComplete((survey, failure) -> members.close()));
+                        new StatusCollector(members)
+                                .survey(group.name(), listing.overview())
+                                .whenComplete((survey, failure) -> members.close()));
             }
             asked.forEach((group, result) -> surveys.put(group, AdminRequests.await(result)));
         }
@@ -113,17 +116,18 @@ public final class StatusCollector {
     }
 
     /** Asks like {@link #examine}, for an examination of all groups. */
-    private CompletableFuture<Survey> survey() {
-        return fetchAll().thenCompose(this::recheck).thenCompose(this::survey);
+    private CompletableFuture<Survey> survey(String group, OverviewResponse overview) {
+        return fetchAll()
+                .thenCompose(this::recheck)
+                .thenCompose(all -> survey(StatusAggregator.of(all, group, overview)));
     }
 
     /** Asks all members once. */
     CompletableFuture<Survey> surveyOnce() {
-        return fetchAll().thenCompose(this::survey);
+        return fetchAll().thenCompose(all -> survey(new StatusAggregator(all)));
     }
 
-    private CompletableFuture<Survey> survey(List<StatusReport> all) {
-        StatusAggregator aggregator = new StatusAggregator(all);
+    private CompletableFuture<Survey> survey(StatusAggregator aggregator) {
         return judge(aggregator).thenApply(status -> new Survey(aggregator, status));
     }
 
@@ -136,7 +140,8 @@ public final class StatusCollector {
     private static boolean isChanging(List<StatusReport> all) {
         return all.stream().anyMatch(StatusReport::isReachable)
                 && (all.stream().anyMatch(node -> node.response().joint() || NodeStatuses.isElecting(node.status()))
-                        || all.stream().noneMatch(node -> node.status().isLeader()));
+                        || all.stream().noneMatch(node -> node.status().isLeader())
+                        || new StatusAggregator(all).isSplit());
     }
 
     private CompletableFuture<Examination> examine(List<StatusReport> all) {
@@ -211,9 +216,9 @@ public final class StatusCollector {
                 .filter(member -> !responded.contains(member.id()))
                 .map(Member::url);
         // Nodes without the group have named others.
-        boolean isElsewhere =
-                responded.isEmpty() && !Endpoint.groupPath(known.get(0).url()).isEmpty();
-        return (isElsewhere ? cluster.endpoints().withOtherNodes().stream() : members)
+        boolean isElsewhere = known.stream().allMatch(node -> !node.isReachable() || node.isOutdated())
+                && !Endpoint.groupPath(known.get(0).url()).isEmpty();
+        return (isElsewhere ? Stream.concat(cluster.endpoints().withOtherNodes().stream(), members) : members)
                 .filter(url -> !asked.contains(url))
                 .distinct()
                 .toList();
@@ -236,7 +241,7 @@ public final class StatusCollector {
     private CompletableFuture<StatusReport> fetchOne(URI endpoint) {
         return get(endpoint, StatusResponse.PATH).handle((response, failure) -> {
             if (failure != null) {
-                return StatusReport.unreachable(endpoint, UnreachableReason.problem(failure));
+                return StatusReport.unreachable(endpoint, failure);
             }
             StatusReport report = StatusReport.of(endpoint, response.json());
             return response.isSuccess() && report.response().isFromNode()

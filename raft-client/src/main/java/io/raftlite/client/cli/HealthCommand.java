@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Groups;
+import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.doctor.NodeStatuses;
@@ -120,15 +121,13 @@ final class HealthCommand extends Subcommand {
         try {
             // Nodes that were removed may still run.
             return client.admin().members().all().stream().allMatch(member -> status.nodes().stream()
-                    .anyMatch(node -> node.id().equals(member.id())
-                            && node.reachable()
-                            && !node.isHalted()
-                            && !NodeStatuses.isStalled(node)
-                            && !node.leaderId().isEmpty()
-                            && node.refusal().isEmpty()
-                            && node.appliedIndex() >= index));
+                    .anyMatch(node -> node.id().equals(member.id()) && hasCaughtUp(node, index)));
         } catch (RaftClientException.Unavailable restarting) {
             return false;
         }
+    }
+
+    static boolean hasCaughtUp(NodeStatus node, long index) {
+        return node.reachable() && NodeStatuses.health(node).isReliable() && node.appliedIndex() >= index;
     }
 }

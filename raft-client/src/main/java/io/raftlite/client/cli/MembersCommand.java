@@ -1,9 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.ClusterAdmin;
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Repair;
 import io.raftlite.client.text.DisplayText;
@@ -13,9 +11,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,15 +37,8 @@ final class MembersCommand extends Subcommand {
         if (members.leader().isEmpty()) {
             context.note("note: there is no leader now; this is the member list of one node");
         }
-        MembersView.print(context, members, releases(context.admin().status()));
+        MembersView.print(context, members, context.admin().status());
         return ExitCode.DONE;
-    }
-
-    /** Returns the release of each node that reports one, by the id of the node. */
-    private static Map<String, String> releases(ClusterStatus status) {
-        return status.nodes().stream()
-                .filter(node -> !node.version().isEmpty())
-                .collect(Collectors.toMap(NodeStatus::id, NodeStatus::version, (one, same) -> one));
     }
 
     @Command(name = "list", mixinStandardHelpOptions = true, description = "Shows the members.")

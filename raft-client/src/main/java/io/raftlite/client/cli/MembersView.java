@@ -2,28 +2,42 @@ package io.raftlite.client.cli;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
 import io.raftlite.client.Members.Member;
+import io.raftlite.client.NodeStatus;
+import io.raftlite.client.doctor.MemberLists;
+import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
-import java.util.List;
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Formats the members of a cluster as text or JSON. */
 final class MembersView {
-    private static final String UNREACHABLE = "does not respond";
-    private static final String REFUSED = "refused";
-    private static final Set<String> ABSENT = Set.of(UNREACHABLE, REFUSED);
-
     private MembersView() {}
 
+    /** Prints the result of a change. */
     static void print(CommandContext context, Members members) {
-        print(context, members, Map.of());
+        Map<String, MemberHealth> states =
+                context.isJson() ? new HashMap<>() : states(context.admin().status());
+        states.values().removeIf(state -> !MemberLists.outlastsChange(state));
+        print(context, members, MemberLists.health(members, states), Map.of());
+    }
+
+    static void print(CommandContext context, Members members, ClusterStatus status) {
+        Map<String, String> releases = status.nodes().stream()
+                .filter(node -> !node.version().isEmpty())
+                .collect(Collectors.toMap(NodeStatus::id, NodeStatus::version, (one, same) -> one));
+        print(context, members, MemberLists.health(members, states(status)), releases);
     }
 
     /** @param releases the known versions, by member id; if there are none, the column is omitted */
-    static void print(CommandContext context, Members members, Map<String, String> releases) {
+    private static void print(
+            CommandContext context, Members members, GroupHealth health, Map<String, String> releases) {
         if (context.isJson()) {
             context.print(releases.isEmpty() ? members.json() : json(members, releases));
             return;
@@ -39,7 +53,9 @@ final class MembersView {
                     member.url(),
                     member.kind(),
                     lag,
-                    state(member),
+                    state(
+                            member,
+                            health.members().get(members.all().indexOf(member)).state()),
                     releases.getOrDefault(member.id(), "-"));
         }
         if (!hasIds) {
@@ -50,8 +66,14 @@ final class MembersView {
         }
         context.print(table);
         if (context.format() == CommandContext.Format.text) {
-            context.print(summary(members));
+            context.print(summary(members, health));
         }
+    }
+
+    private static Map<String, MemberHealth> states(ClusterStatus status) {
+        Map<String, MemberHealth> states = new HashMap<>();
+        status.nodes().forEach(node -> states.putIfAbsent(node.id(), NodeStatuses.health(node)));
+        return states;
     }
 
     private static String json(Members members, Map<String, String> releases) {
@@ -62,38 +84,32 @@ final class MembersView {
         return json.toString();
     }
 
-    private static String summary(Members members) {
-        List<Member> voters = members.all().stream().filter(Member::isVoter).toList();
-        long absent =
-                voters.stream().filter(member -> ABSENT.contains(state(member))).count();
-        return DisplayText.count(voters.size(), "voter") + ", configuration of index "
-                + members.index() + (members.joint() ? ", joint: a change is in progress" : "") + "; "
-                + (absent == 0 ? faultTolerance(voters.size()) : absent + " not taking part");
+    private static String summary(Members members, GroupHealth health) {
+        return DisplayText.count(health.voters(), "voter") + ", configuration of index " + members.index()
+                + (members.joint() ? ", joint: a change is in progress" : "") + "; " + faultTolerance(health);
     }
 
-    private static String faultTolerance(int voters) {
-        int failures = Math.max(0, (voters - 1) / 2);
-        String faultTolerance = failures == 0
-                ? "tolerates no failure"
-                : "tolerates " + (failures == 1 ? "one failure" : failures + " failures");
+    private static String faultTolerance(GroupHealth health) {
+        int failures = health.tolerates();
+        String tolerates =
+                "tolerates " + (failures <= 0 ? "no failure" : failures == 1 ? "one failure" : failures + " failures");
+        int absent = health.voters(voter -> !voter.state().isReliable());
+        if (absent > 0) {
+            return tolerates + "; " + absent + " not taking part";
+        }
+        int voters = health.voters();
         return voters > 0 && voters % 2 == 0
-                ? faultTolerance + ", like " + DisplayText.count(voters - 1, "voter") + ": use an odd number"
-                : faultTolerance;
+                ? tolerates + ", like " + DisplayText.count(voters - 1, "voter") + ": use an odd number"
+                : tolerates;
     }
 
-    private static String state(Member member) {
+    private static String state(Member member, MemberHealth health) {
         if (member.leader()) {
-            return "leader";
+            return health == MemberHealth.OK ? "leader" : "leader, " + StatusView.words(health);
         }
-        if (!member.refusal().isEmpty()) {
-            return REFUSED;
-        }
-        if (!member.waitsFor().isEmpty()) {
+        if (!member.waitsFor().isEmpty() && member.refusal().isEmpty()) {
             return "no vote yet: " + member.waitsFor();
         }
-        if (member.installing()) {
-            return "receives a snapshot";
-        }
-        return member.reachable() ? "ok" : UNREACHABLE;
+        return member.installing() && health.isReliable() ? "receives a snapshot" : StatusView.words(health);
     }
 }

@@ -3,7 +3,9 @@ package io.raftlite.client.cli;
 import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.client.doctor.NodeStatuses;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.health.MemberHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -51,20 +53,30 @@ final class StatusView {
                         node.version().isEmpty() ? "-" : node.version());
             } else {
                 String role = node.isVouchedFor() ? node.role() : "-";
-                table.row(node.name(), node.url(), role, "-", "-", "-", "-", unreachableReason.apply(node), "-");
+                MemberHealth health = NodeStatuses.health(node);
+                boolean isUnopened = health == MemberHealth.DAMAGED
+                        || health == MemberHealth.FAILED
+                        || health == MemberHealth.OUTDATED;
+                String state = isUnopened ? words(health) : unreachableReason.apply(node);
+                table.row(node.name(), node.url(), role, "-", "-", "-", "-", state, "-");
             }
         }
         return table;
     }
 
     private static String health(NodeStatus node) {
-        if (node.diskFull()) {
-            return "disk full";
-        }
-        if (!node.problem().isEmpty()) {
-            return node.problem();
-        }
-        return node.refusal().isEmpty() ? "ok" : "refused";
+        MemberHealth health = NodeStatuses.health(node);
+        // A full store is no fault of a member.
+        return health.isReliable() && !node.problem().isEmpty() ? node.problem() : words(health);
+    }
+
+    /** Returns a state as all tables show it. */
+    static String words(MemberHealth health) {
+        return switch (health) {
+            case DOWN -> "does not respond";
+            case DISCONNECTED -> "refused";
+            default -> health.code().replace('-', ' ');
+        };
     }
 
     /** Returns why nodes are unreachable, and which operations are in progress on the others. */
@@ -117,6 +129,7 @@ final class StatusView {
         json.addProperty("id", node.id());
         json.addProperty("url", node.url().toString());
         json.addProperty("reachable", node.reachable());
+        json.addProperty("health", node.health());
         if (!node.reachable()) {
             json.addProperty("problem", node.problem());
             return json;

@@ -9,6 +9,7 @@ import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.health.GroupHealth;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
 import java.net.URI;
@@ -82,6 +83,13 @@ public final class Diagnosis {
             findings.add(RecoveryFindings.of(awaitingRestart, reports));
             return;
         }
+        Optional<Split> split = Split.find(reports);
+        if (split.isPresent()) {
+            // Each side takes the other for removed or lost, and the advice for that could give up the good one.
+            findings.clear();
+            findings.add(split.get().finding());
+            return;
+        }
         if (quorum != QuorumState.NO_RESPONSE) {
             // A refusal never ends by itself, and may mean that the node has the only copy of some data.
             status.nodes().stream()
@@ -113,7 +121,11 @@ public final class Diagnosis {
                 members,
                 awaitingRestart,
                 Optional.empty());
-        return new ClusterStatus(nodes, diagnosis.health(), diagnosis.findings);
+        List<NodeStatus> judged = nodes.stream()
+                .map(node ->
+                        NodeStatuses.judged(node, diagnosis.state.judged(node).state()))
+                .toList();
+        return new ClusterStatus(judged, diagnosis.health(), diagnosis.findings);
     }
 
     /** Returns the findings of one group. They name nodes instead of members, so that equal ones of several groups can be merged. */
@@ -187,6 +199,7 @@ public final class Diagnosis {
         List<NodeStatus> down = state.down();
         switch (quorum) {
             case NO_RESPONSE -> adviseWithoutResponse();
+            case NO_CONFIGURATION -> adviseWithoutConfiguration(down);
             case HALTED -> adviseHalted(state.voters(NodeStatus::isHalted), down);
             case LOST_AFTER_MOVE ->
                 problem(
@@ -251,6 +264,22 @@ public final class Diagnosis {
         }
     }
 
+    private void adviseWithoutConfiguration(List<NodeStatus> down) {
+        String what = "no node that responds has the current data: "
+                + NodeStatuses.reachable(status).stream()
+                        .map(node -> name(node) + (state.isOutdated(node) ? " runs on an old copy" : " is empty"))
+                        .collect(Collectors.joining("; "));
+        if (!down.isEmpty()) {
+            problem(what, startAdvice(down) + ", where it may be");
+        } else if (groupContext.isEmpty()) {
+            problem(what, "start the members with their data, or give their addresses: ", Advice.ENDPOINTS);
+        } else {
+            problem(
+                    what,
+                    "start its members with the data that they had; if that is lost, restore the group from a backup, after deleting it if it is a run-time group");
+        }
+    }
+
     private void adviseHalted(List<NodeStatus> halted, List<NodeStatus> down) {
         problem(
                 "the quorum is lost: " + halted.size() + " of " + state.voterCount() + " voters "
@@ -266,7 +295,7 @@ public final class Diagnosis {
         remark(
                 "the others can continue without " + names(down) + ", but lose what only these have",
                 "only if their disks are lost: ",
-                recovery(down));
+                recovery(down, runningOldCopies()));
     }
 
     private void adviseLostData(List<NodeStatus> refused, List<NodeStatus> down) {
@@ -277,12 +306,11 @@ public final class Diagnosis {
                         .isEmpty())
                 .toList();
         problem(
-                "there is no leader, because " + names(refused) + " cannot vote: the data there is lost or old",
+                leader.map(node -> node.name() + " leads without a quorum").orElse("there is no leader") + ", because "
+                        + names(refused) + " cannot vote: the data there is lost or old",
                 down.isEmpty() ? "start the nodes with the data that they had" : startAdvice(down),
                 "; if that is impossible: ",
-                lost.isEmpty()
-                        ? Advice.of("stop " + names(refused) + ", and run ", recovery(refused))
-                        : recovery(lost));
+                recovery(lost, lost.isEmpty() ? refused : runningOldCopies()));
     }
 
     private void adviseServing(List<NodeStatus> down) {
@@ -298,6 +326,17 @@ public final class Diagnosis {
                     startAdvice(down) + ", or replace it: ",
                     change.replace(down.get(0).id()));
         }
+    }
+
+    private List<NodeStatus> runningOldCopies() {
+        return state.voters(node -> node.reachable() && state.isOutdated(node));
+    }
+
+    /** Old copies are stopped and given up too, because a recovery might continue from one of them. */
+    private Advice recovery(List<NodeStatus> lost, List<NodeStatus> old) {
+        return Advice.of(
+                old.isEmpty() ? "" : "stop " + names(old) + ", and run ",
+                recovery(Stream.concat(lost.stream(), old.stream()).toList()));
     }
 
     /** A recovery needs every member that is not called lost, so the learners that are down count too. */
@@ -361,9 +400,7 @@ public final class Diagnosis {
             if (own == MemberState.DOWN) {
                 adviseSilent(node, own);
             }
-            problem(
-                    name(node) + " needs a repair: " + fault.get(),
-                    isServing() ? MemberAdvice.repair(node.id()) : AFTER_QUORUM);
+            problem(name(node) + " needs a repair: " + fault.get(), isServing() ? repair(node) : AFTER_QUORUM);
             return;
         }
         switch (own) {
@@ -396,6 +433,15 @@ public final class Diagnosis {
         }
     }
 
+    /** A repair replaces the old copy of a run-time group by itself, and says so if a group turns out to be a fixed one. */
+    private Advice repair(NodeStatus node) {
+        boolean isWholeNode = change.group().isEmpty() || change.group().equals(Groups.CATALOG);
+        if (node.role().equals(NodeStatuses.REMOVED) && state.isOutdated(node)) {
+            return Advice.of("it is no member any more, so ", change.retire(node.id()));
+        }
+        return state.replaceCopy(node).filter(byHand -> isWholeNode).orElseGet(() -> MemberAdvice.repair(node.id()));
+    }
+
     private void adviseSilent(NodeStatus node, MemberState own) {
         Optional<Condition> failure = state.openFailure(node);
         if (failure.isPresent()) {
@@ -422,13 +468,13 @@ public final class Diagnosis {
             findings.add(NodeFindings.fullDisk(
                     name, state.report(node).map(StatusReport::directory).orElse("")));
         }
-        if (node.problem().equals(NodeStatuses.TOO_SMALL)) {
+        if (node.problemCode().equals(NodeStatuses.TOO_SMALL)) {
             problem(
                     "the heap of " + name + " is too small for the store, so it gets no vote",
                     "restart it with as large a heap as the voters have: java -Xmx");
         } else if (!node.problem().isEmpty()) {
             problem(
-                    node.problem().equals(NodeStatuses.MEMORY_SCARCE)
+                    node.problemCode().equals(NodeStatuses.MEMORY_SCARCE)
                             ? "the store is nearly full, so " + name
                                     + " lets a client whose keys take half of it only delete; the log has its name"
                             : "the store has reached the memory limit of " + name + " or of another member",
@@ -596,7 +642,7 @@ public final class Diagnosis {
     }
 
     private static String failures(long evenVoters) {
-        long tolerated = evenVoters / 2 - 1;
+        long tolerated = GroupHealth.toleranceOf(evenVoters);
         return tolerated == 0 ? "no failure" : tolerated == 1 ? "one failure" : tolerated + " failures";
     }
 
@@ -627,7 +673,7 @@ public final class Diagnosis {
             findings.add(Findings.of(
                     voters == 2,
                     voters + " voters tolerate " + failures(voters) + "; " + (voters + 1) + " tolerate "
-                            + (voters == 2 ? "one" : voters / 2),
+                            + (voters == 2 ? "one" : GroupHealth.toleranceOf(voters + 1)),
                     groupContext
                             .map(GroupContext::growth)
                             .orElse(Advice.of(

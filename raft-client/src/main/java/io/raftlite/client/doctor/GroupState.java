@@ -3,7 +3,10 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
-import io.raftlite.protocol.ConditionCode;
+import io.raftlite.client.text.Advice;
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
+import io.raftlite.health.Observation;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse.Condition;
 import java.util.List;
@@ -13,35 +16,86 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides the state of one group, or of a cluster without groups, and that of each of its nodes. {@link Diagnosis} advises by these
- * states alone, so that no two pieces of advice assume different ones.
+ * Refines the {@link GroupHealth} of one group, or of a cluster without groups, into the states that need different advice.
+ * {@link Diagnosis} advises by these states alone, so that no two pieces of advice assume different ones.
  *
  * @param reports the status responses; empty if only the status is known
  * @param members the members of the newest configuration; empty if unknown
+ * @param health has a member for each node of the status
  */
-record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member> members) {
+record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member> members, GroupHealth health) {
+
+    static final String MAY_HOLD_WRITES = "the copy may hold writes that the group lacks";
 
     /** A follower learns of a commit with the next message, so it is always a few entries behind. */
     private static final long UP_TO_DATE_LAG = 100;
+
+    GroupState(ClusterStatus status, List<StatusReport> reports, List<Member> members) {
+        this(
+                status,
+                reports,
+                members,
+                GroupHealth.of(
+                        status.nodes().stream()
+                                .map(node -> observe(node, status, reports))
+                                .toList(),
+                        status.leader().isPresent()));
+    }
+
+    private static Observation observe(NodeStatus node, ClusterStatus status, List<StatusReport> reports) {
+        Optional<StatusReport> own = source(node, reports);
+        boolean runs = UnreachableReason.of(node) == UnreachableReason.NOT_OPENED;
+        boolean follows = status.leader()
+                .filter(leader -> Diagnosis.follows(node, leader))
+                .isPresent();
+        return Observation.of(node.voter(), own.map(StatusReport::conditions).orElse(List.of()))
+                .with(NodeStatuses.health(node), !node.health().isEmpty())
+                .with(runs ? MemberHealth.STARTING : MemberHealth.DOWN, !node.reachable() && !node.isVouchedFor())
+                .with(MemberHealth.HALTED, node.isHalted())
+                .with(MemberHealth.DISCONNECTED, !node.refusal().isEmpty())
+                .with(MemberHealth.DISK_FULL, node.diskFull())
+                .with(MemberHealth.NO_LEADER, node.reachable() && !follows)
+                .with(MemberHealth.LAGGING, node.reachable() && status.lag(node) > UP_TO_DATE_LAG)
+                .withDisk(
+                        recorded(node, reports),
+                        own.map(report -> report.response().memberIncarnation()).orElse(OptionalLong.empty()));
+    }
+
+    /** A node that has failed to open the group reports why, but no id. */
+    private static Optional<StatusReport> source(NodeStatus node, List<StatusReport> reports) {
+        return reports.stream()
+                .filter(report -> report.isReachable() == node.reachable())
+                .filter(report -> node.reachable()
+                        ? report.id().equals(node.id())
+                        : report.url().equals(node.url()))
+                .findFirst();
+    }
+
+    GroupHealth.Member judged(NodeStatus node) {
+        return health.members().get(status.nodes().indexOf(node));
+    }
 
     QuorumState quorum() {
         if (status.nodes().stream().noneMatch(NodeStatus::reachable)) {
             return QuorumState.NO_RESPONSE;
         }
         boolean hasLeader = status.leader().isPresent();
+        if (!hasLeader && members.isEmpty() && !reports.isEmpty()) {
+            return QuorumState.NO_CONFIGURATION;
+        }
         if (spareVoters() < 0) {
             if (!voters(NodeStatus::isHalted).isEmpty()) {
                 return QuorumState.HALTED;
             }
             return hasLeader || moved().isEmpty() ? QuorumState.LOST : QuorumState.LOST_AFTER_MOVE;
         }
-        if (hasLeader) {
+        if (hasLeader && health.tolerates() >= 0) {
             return QuorumState.SERVING;
         }
-        if (voters(NodeStatus::diskFull).size() > spareVoters()) {
+        if (!hasLeader && health.spare(member -> !member.isDown() && !member.is(MemberHealth.DISK_FULL)) < 0) {
             return QuorumState.DISKS_FULL;
         }
-        if (voters(this::hasLostData).size() > spareVoters()) {
+        if (health.tolerates() < 0) {
             return QuorumState.DATA_LOST;
         }
         return moved().size() > 1 ? QuorumState.MOVED : QuorumState.ELECTING;
@@ -49,7 +103,7 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
 
     MemberState of(NodeStatus node) {
         if (NodeStatuses.isForeign(node)) {
-            return node.problem().startsWith(NodeStatuses.LEFT_BEHIND) ? MemberState.LEFT_BEHIND : MemberState.FOREIGN;
+            return node.problemCode().equals(NodeStatuses.LEFT_BEHIND) ? MemberState.LEFT_BEHIND : MemberState.FOREIGN;
         }
         if (node.isHalted()) {
             return MemberState.HALTED;
@@ -77,7 +131,7 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
         if (has(node, own -> own.response().parked())) {
             return MemberState.PARKED;
         }
-        if (NodeStatuses.isStalled(node)) {
+        if (judged(node).is(MemberHealth.STALLED)) {
             return MemberState.STALLED;
         }
         if (leader.isPresent() && !Diagnosis.follows(node, leader.get())) {
@@ -86,9 +140,13 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
         if (leader.isPresent() && has(node, own -> own.response().unready().isPresent())) {
             return MemberState.UNREADY;
         }
-        return status.lag(node) > UP_TO_DATE_LAG && !NodeStatuses.isCatchingUp(node)
-                ? MemberState.BEHIND
-                : MemberState.WORKING;
+        return status.lag(node) > UP_TO_DATE_LAG && !isCatchingUp(node) ? MemberState.BEHIND : MemberState.WORKING;
+    }
+
+    /** Returns whether it is known why a node lacks entries. */
+    private boolean isCatchingUp(NodeStatus node) {
+        return has(node, own -> own.response().snapshot().receiving().isPresent())
+                || recorded(node).filter(member -> !member.waitsFor().isEmpty()).isPresent();
     }
 
     List<NodeStatus> voters(Predicate<NodeStatus> condition) {
@@ -99,66 +157,47 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
     }
 
     int voterCount() {
-        return voters(any -> true).size();
+        return health.voters();
     }
 
     int neededVoters() {
-        return voterCount() / 2 + 1;
+        return health.quorum();
     }
 
     /** Returns the voters that take no part in the protocol. */
     List<NodeStatus> down() {
-        return voters(GroupState::isDown);
-    }
-
-    private static boolean isDown(NodeStatus node) {
-        return node.isHalted() || (!node.reachable() && !node.isVouchedFor());
+        return voters(node -> judged(node).isDown());
     }
 
     /** Returns how many more voters may go down; negative if the quorum is lost. */
     int spareVoters() {
-        return voterCount() - down().size() - neededVoters();
+        return health.spare(member -> !member.isDown());
     }
 
-    /**
-     * Returns whether the members refuse a node because its data is lost or old. The incarnations show that before the first refusal,
-     * for which a quiescent group may need a minute.
-     */
+    /** Returns whether a node is a member whose data is lost or old. A mere suspicion does not count. */
     boolean hasLostData(NodeStatus node) {
-        OptionalLong recorded = recorded(node).map(MemberInfo::incarnation).orElse(OptionalLong.empty());
-        OptionalLong own = report(node)
-                .map(report -> report.response().memberIncarnation())
-                .orElse(OptionalLong.empty());
-        if (recorded.equals(OptionalLong.of(MemberInfo.NO_DISK))) {
-            return true;
-        }
-        if (recorded.isPresent() && recorded.getAsLong() != 0 && own.isPresent()) {
-            return !recorded.equals(own);
-        }
-        if (recorded.isPresent() && recorded.getAsLong() == 0) {
-            // Without a leader, these may be the first members, as a wiped founder has them.
-            return status.leader().isEmpty()
-                    && conditions(node).anyMatch(condition -> condition.is(ConditionCode.REFUSED));
-        }
-        return members.stream().anyMatch(member -> member.id().equals(node.id()) && MemberLists.hasLostData(member));
+        return recorded(node).isPresent() && (judged(node).is(MemberHealth.REFUSED) || isOutdated(node));
+    }
+
+    /** Returns whether a node itself knows that its data is an old copy. */
+    boolean isOutdated(NodeStatus node) {
+        return source(node, reports).filter(StatusReport::isOutdated).isPresent();
     }
 
     /** Returns a node as the newest configuration has it. */
     Optional<MemberInfo> recorded(NodeStatus node) {
+        return recorded(node, reports);
+    }
+
+    private static Optional<MemberInfo> recorded(NodeStatus node, List<StatusReport> reports) {
         return StatusAggregator.newest(reports).stream()
                 .flatMap(newest -> newest.response().members().stream())
                 .filter(member -> member.id().equals(node.id()))
                 .findFirst();
     }
 
-    /** Returns the conditions of a node, or why it has failed to open the group. It then reports no id. */
     private Stream<Condition> conditions(NodeStatus node) {
-        return report(node)
-                .or(() -> reports.stream()
-                        .filter(report -> report.url().equals(node.url()))
-                        .findFirst())
-                .stream()
-                .flatMap(report -> report.response().conditions().stream());
+        return source(node, reports).stream().flatMap(report -> report.conditions().stream());
     }
 
     Optional<Condition> openFailure(NodeStatus node) {
@@ -171,6 +210,9 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
 
     /** Returns why a node needs a repair, as a clause. */
     Optional<String> fault(NodeStatus node) {
+        if (isOutdated(node)) {
+            return Optional.of("it runs on an old copy, and serves nobody; " + MAY_HOLD_WRITES);
+        }
         if (damage(node).isPresent()) {
             return damage(node).map(damage -> "its data is damaged: " + damage.detail());
         }
@@ -181,12 +223,18 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
                 .filter(text -> hasLostData(node));
     }
 
+    /** Returns how to repair a node with an old copy that it cannot replace while it runs; empty if it has none, or there is no leader. */
+    Optional<Advice> replaceCopy(NodeStatus node) {
+        return source(node, reports).filter(StatusReport::isOutdated).flatMap(copy -> status.leader()
+                .map(leader -> MemberAdvice.replaceCopy(copy, leader.url())));
+    }
+
     /** Returns the ids of the voters that cannot commit the repair of a node: that node, and those that are down or refused. */
     List<String> missingVoters(NodeStatus repaired) {
         return status.nodes().stream()
                 .filter(node -> members.stream()
                         .anyMatch(member -> member.isVoter() && member.id().equals(node.id())))
-                .filter(node -> node.id().equals(repaired.id()) || isDown(node) || hasLostData(node))
+                .filter(node -> node.id().equals(repaired.id()) || !judged(node).takesPart())
                 .map(NodeStatus::id)
                 .toList();
     }

@@ -35,9 +35,15 @@ public final class GroupsExamination {
      * A node as a member of one group.
      *
      * @param fault why it needs a repair there
+     * @param byHand how to replace its old copy, if it cannot do that itself
      */
     private record Replica(
-            NodeStatus node, String name, ClusterStatus group, boolean hasLostData, Optional<String> fault) {}
+            NodeStatus node,
+            String name,
+            ClusterStatus group,
+            boolean hasLostData,
+            Optional<String> fault,
+            Optional<Advice> byHand) {}
 
     private final Groups groups;
     private final OverviewResponse overview;
@@ -60,6 +66,8 @@ public final class GroupsExamination {
         for (Map.Entry<Group, Survey> group : surveys.entrySet()) {
             Survey survey = group.getValue();
             GroupState state = survey.state();
+            boolean isRunTime =
+                    !group.getKey().kind().isEmpty() && !group.getKey().isCatalog();
             for (NodeStatus member : NodeStatuses.unremoved(survey.status())) {
                 NodeStatus node = NodeStatuses.ofNode(member);
                 replicas.computeIfAbsent(node.url(), url -> new ArrayList<>())
@@ -68,7 +76,8 @@ public final class GroupsExamination {
                                 group.getKey().name(),
                                 survey.status(),
                                 state.hasLostData(member),
-                                state.fault(member)));
+                                state.fault(member),
+                                state.replaceCopy(member).filter(advice -> !isRunTime)));
             }
             survey.aggregator().reports().stream()
                     .filter(StatusReport::isReachable)
@@ -118,13 +127,14 @@ public final class GroupsExamination {
         return ofNode.stream().map(Replica::node).filter(condition).findFirst();
     }
 
-    /** A node that has lost only some groups is named in the findings of those. */
+    /** A node that has lost only some groups, or has an outdated copy, is named in the findings of those. */
     private void examineData(List<Replica> ofNode) {
         List<Replica> running =
                 ofNode.stream().filter(replica -> replica.node.reachable()).toList();
-        if (running.stream()
-                .allMatch(replica ->
-                        replica.hasLostData || replica.node.leaderId().isEmpty())) {
+        if (find(running, NodeStatuses::isOutdated).isEmpty()
+                && running.stream()
+                        .allMatch(replica ->
+                                replica.hasLostData || replica.node.leaderId().isEmpty())) {
             running.stream().filter(Replica::hasLostData).forEach(replica -> lost.add(replica.node.url()));
         }
     }
@@ -188,8 +198,10 @@ public final class GroupsExamination {
                             .map(StatusReport::directory)
                             .orElse("")));
         }
-        List<Replica> faulty =
-                ofNode.stream().filter(GroupsExamination::isRepairable).toList();
+        List<Replica> faulty = ofNode.stream()
+                .filter(GroupsExamination::isRepairable)
+                .sorted(Comparator.comparing(replica -> !NodeStatuses.isOutdated(replica.node)))
+                .toList();
         if (!faulty.isEmpty()) {
             String separator = faulty.size() == 1 ? ": " : "; in " + faulty.get(0).name + ", ";
             faulty.forEach(replica -> repairable
@@ -200,7 +212,10 @@ public final class GroupsExamination {
                             + DisplayText.inGroups(
                                     faulty.stream().map(Replica::name).toList()) + separator
                             + faulty.get(0).fault.orElseThrow(),
-                    MemberAdvice.repair(node.id()));
+                    faulty.stream()
+                            .flatMap(replica -> replica.byHand.stream())
+                            .findFirst()
+                            .orElseGet(() -> MemberAdvice.repair(node.id())));
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.Groups;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Endpoint;
 import io.raftlite.protocol.StatusResponse;
 import java.net.URI;
 import java.util.List;
@@ -72,6 +73,18 @@ public record MemberAdvice(String group) {
         return new Advice(
                 "ClusterAdmin.repair(\"" + id + "\", wait, steps)",
                 "raft-client members repair " + DisplayText.shellQuoted(id));
+    }
+
+    /** Returns how to replace an old copy by hand. With its usual flags, a former only founder would bootstrap a second cluster. */
+    static Advice replaceCopy(StatusReport copy, URI member) {
+        String group = Endpoint.groupName(copy.ownUrl());
+        String directory =
+                group.isEmpty() ? "its data directory aside" : "groups/" + group + " out of its data directory";
+        String flags = copy.response().foundsAlone()
+                ? "--join "
+                        + DisplayText.shellQuoted(Endpoint.withoutGroup(member).toString())
+                : "its usual flags";
+        return Advice.of("stop it, move " + directory + ", start it with " + flags + ", and run: ", repair(copy.id()));
     }
 
     /** Returns how to add a node to several groups. */

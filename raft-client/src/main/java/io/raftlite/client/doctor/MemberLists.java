@@ -4,22 +4,23 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.Members;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.client.text.Json;
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
+import io.raftlite.health.Observation;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.MembersResponse;
 import io.raftlite.protocol.RecordJson;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Reads and searches the member lists in responses. */
 public final class MemberLists {
-    private static final String WIPED = "wiped";
-
-    /** A node of release 1.2 sends no code, but these words in the same refusals. */
-    private static final String WIPED_IN_RELEASE_12 = "remove the member and add it again";
-
     private MemberLists() {}
 
     public static Members of(JsonObject json) {
@@ -55,10 +56,36 @@ public final class MemberLists {
                 .findFirst();
     }
 
-    /** Returns whether it is refused because its data is lost or old. That lasts until it is repaired. */
-    static boolean hasLostData(Member member) {
-        return member.refusalCode().isEmpty()
-                ? member.refusal().contains(WIPED_IN_RELEASE_12)
-                : member.refusalCode().equals(WIPED);
+    /**
+     * Judges the members of a list.
+     *
+     * @param reported what is known beyond the list, by id. A leader does not see that the disk of a follower is full
+     */
+    public static GroupHealth health(Members members, Map<String, MemberHealth> reported) {
+        List<MemberInfo> recorded = Json.object(members.json())
+                .map(json -> RecordJson.read(MembersResponse.class, json).members())
+                .orElse(List.of());
+        List<Observation> observations = members.all().stream()
+                .map(member -> {
+                    MemberHealth state = reported.getOrDefault(member.id(), MemberHealth.OK);
+                    // The list knows better who responds: the client may not reach every member.
+                    return Observation.of(StatusReport.hasVote(member), List.of())
+                            .with(state, state != MemberHealth.DOWN)
+                            .with(
+                                    MemberHealth.DOWN,
+                                    !member.reachable() && !member.leader() && state != MemberHealth.STARTING)
+                            .with(MemberHealth.LAGGING, member.installing())
+                            .withDisk(
+                                    find(recorded, member.id(), MemberInfo::id, MemberInfo::name),
+                                    OptionalLong.empty());
+                })
+                .toList();
+        // The response to the removal of a leader names none, although the group serves.
+        return GroupHealth.of(observations, /* hasLeader= */ true);
+    }
+
+    /** Returns whether a state says something about a member even during a change, which may cause an election and a catch-up. */
+    public static boolean outlastsChange(MemberHealth state) {
+        return state != MemberHealth.NO_LEADER && state != MemberHealth.LAGGING && state != MemberHealth.STARTING;
     }
 }

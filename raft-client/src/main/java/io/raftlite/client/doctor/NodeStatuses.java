@@ -3,29 +3,30 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.health.GroupHealth;
+import io.raftlite.health.MemberHealth;
 import java.net.URI;
 import java.util.List;
 
-/** The roles and problems in a {@link NodeStatus}, and how other nodes' reports change one. */
+/** The roles and problem codes in a {@link NodeStatus}, and how other nodes' reports change one. */
 public final class NodeStatuses {
     public static final String LEADER = "leader";
     static final String CANDIDATE = "candidate";
     static final String PRE_CANDIDATE = "pre-candidate";
     static final String REMOVED = "removed";
-    static final String FOREIGN = "belongs to another cluster: ";
-    static final String LEFT_BEHIND = FOREIGN + "the one from before the recovery, ";
-    static final String RECEIVES = "receives the snapshot of index ";
-    static final String STALLS = "stalls: ";
-    static final String MEMORY_SCARCE = "memory nearly full";
-    static final String TOO_SMALL = "heap too small";
+    static final String FOREIGN = "foreign";
+    static final String LEFT_BEHIND = "left-behind";
+    static final String MEMORY_SCARCE = "memory-nearly-full";
+    static final String TOO_SMALL = "heap-too-small";
     public static final String HALTED = "halted";
     private static final String WAITS = "does not vote yet: ";
 
     private NodeStatuses() {}
 
     /** Returns the status of a node that does not respond. */
-    static NodeStatus unreachable(URI url, String problem) {
-        return new NodeStatus(url, "", url.toString(), true, false, problem, "", 0, 0, 0, "", "", false, "");
+    static NodeStatus unreachable(URI url, String code, String problem) {
+        return new NodeStatus(
+                url, "", url.toString(), true, false, problem, "", 0, 0, 0, "", "", false, "", "", code, "");
     }
 
     /** Adds what the leader says about this member: why messages are refused, and why it does not vote yet. */
@@ -104,22 +105,49 @@ public final class NodeStatuses {
                 newRefusal,
                 node.diskFull(),
                 newUnderWay,
-                node.version());
+                node.version(),
+                node.problemCode(),
+                node.health());
     }
 
     /** Returns whether the node belongs to another cluster, to which its endpoint leads by mistake. */
     static boolean isForeign(NodeStatus node) {
-        return node.problem().startsWith(FOREIGN);
+        return node.problemCode().equals(FOREIGN) || node.problemCode().equals(LEFT_BEHIND);
     }
 
-    /** Returns whether it is known why it lacks entries. */
-    static boolean isCatchingUp(NodeStatus node) {
-        return node.underWay().startsWith(RECEIVES) || node.underWay().startsWith(WAITS);
+    static NodeStatus judged(NodeStatus node, MemberHealth health) {
+        return new NodeStatus(
+                node.url(),
+                node.id(),
+                node.name(),
+                node.voter(),
+                node.reachable(),
+                node.problem(),
+                node.role(),
+                node.term(),
+                node.commitIndex(),
+                node.appliedIndex(),
+                node.leaderId(),
+                node.refusal(),
+                node.diskFull(),
+                node.underWay(),
+                node.version(),
+                node.problemCode(),
+                health.code());
     }
 
-    /** Returns whether it reports that it does not do its work in time. */
-    public static boolean isStalled(NodeStatus node) {
-        return node.underWay().startsWith(STALLS);
+    /** Returns the state that {@link NodeStatus#health} names; a status that a program has created may name none. */
+    public static MemberHealth health(NodeStatus node) {
+        return MemberHealth.ofCode(node.health()).orElse(MemberHealth.OK);
+    }
+
+    /** Judges a cluster without the responses from which its status was made. */
+    public static GroupHealth health(ClusterStatus status) {
+        return new GroupState(status, List.of(), List.of()).health();
+    }
+
+    public static boolean isOutdated(NodeStatus node) {
+        return node.health().equals(MemberHealth.OUTDATED.code());
     }
 
     /** Returns whether it is a candidate, and therefore knows no leader. */

@@ -3,6 +3,8 @@ package io.raftlite.client.doctor;
 /** Whether a group takes commands, or why not. It has the first state that applies; see {@link GroupState}. */
 enum QuorumState {
     NO_RESPONSE,
+    /** The nodes that respond are empty or outdated, so none knows the voters. */
+    NO_CONFIGURATION,
     /** Too few voters respond, and some of the others have halted. */
     HALTED,
     /** Too few voters respond, and one of those that do has another address. */

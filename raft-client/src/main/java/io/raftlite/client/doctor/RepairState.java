@@ -3,6 +3,7 @@ package io.raftlite.client.doctor;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.Repair.Cause;
+import io.raftlite.health.GroupHealth;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.MemberInfo;
 import io.raftlite.protocol.StatusResponse.Condition;
@@ -51,7 +52,7 @@ public record RepairState(
                 .flatMap(report -> report.members().stream())
                 .filter(Member::isVoter)
                 .count();
-        return leader.isEmpty() || tolerates < (voters - 1) / 2;
+        return leader.isEmpty() || tolerates < GroupHealth.toleranceOf(voters);
     }
 
     /** Returns whether the others may get a quorum back without a recovery. */
@@ -171,7 +172,8 @@ public record RepairState(
                     .orElse(true);
             return isSettled
                     && group.report(node)
-                            .map(own -> own.response().unready().isEmpty() && node.voter() == member.isVoter())
+                            .map(own -> own.response().unready().isEmpty()
+                                    && own.status().voter() == member.isVoter())
                             .orElse(member.reachable());
         }
 

@@ -4,6 +4,8 @@ import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.health.MemberHealth;
+import io.raftlite.protocol.OverviewResponse;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Combines the reports of all nodes into the status of the cluster. */
 public final class StatusAggregator {
@@ -22,12 +25,33 @@ public final class StatusAggregator {
     /** The node with the newest configuration; a removed node may have an old one. */
     private final Optional<StatusReport> newest;
 
+    /** The nodes of the group according to the list of groups, for the case that none reports a configuration; empty if unknown. */
+    private final List<NodeStatus> listed;
+
     public StatusAggregator(List<StatusReport> asked) {
+        this(asked, List.of());
+    }
+
+    /** Combines the reports of a group that an overview lists. */
+    public static StatusAggregator of(List<StatusReport> asked, String group, OverviewResponse overview) {
+        List<NodeStatus> listed = new ArrayList<>();
+        overview.groups().stream()
+                .filter(known -> known.name().equals(group))
+                .flatMap(known -> known.replicas().stream())
+                .forEach(replica -> overview.node(replica.node()).ifPresent(node -> Endpoint.member(node.url())
+                        .map(url -> UnreachableReason.STOPPED.status(Endpoint.group(url, group), "no response"))
+                        .ifPresent(silent ->
+                                listed.add(NodeStatuses.known(silent, node.id(), node.name(), replica.voter())))));
+        return new StatusAggregator(asked, listed);
+    }
+
+    private StatusAggregator(List<StatusReport> asked, List<NodeStatus> listed) {
+        this.listed = listed;
         this.all = withoutGuesses(asked);
         Map<String, Integer> counts = new LinkedHashMap<>();
         all.stream()
                 .filter(StatusReport::isReachable)
-                .forEach(report -> counts.merge(report.clusterId(), 1, Integer::sum));
+                .forEach(report -> counts.merge(report.clusterId(), report.isOutdated() ? 0 : 1, Integer::sum));
         String largest = counts.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
@@ -42,14 +66,29 @@ public final class StatusAggregator {
                 .map(StatusReport::clusterId)
                 .orElse(largest);
         this.reports = all.stream()
-                .filter(report -> !report.isReachable() || report.clusterId().equals(cluster))
+                .filter(report ->
+                        !report.isReachable() || report.clusterId().equals(cluster) || isOfEarlierGroup(report))
                 .toList();
         this.newest = newest(reports);
     }
 
+    /** A group that was deleted and created again has another cluster id. An old copy of it needs a repair, not another endpoint. */
+    private boolean isOfEarlierGroup(StatusReport node) {
+        return node.isOutdated()
+                && !Endpoint.groupPath(node.url()).isEmpty()
+                && all.stream().noneMatch(other -> isLeftBehind(node, other));
+    }
+
+    /** Returns whether two nodes seem to have logs with different members. */
+    public boolean isSplit() {
+        return Split.find(reports).isPresent();
+    }
+
+    /** A leader knows most, unless it is an old copy. A follower's later configuration may never be committed. */
     static Optional<StatusReport> newest(List<StatusReport> reports) {
         return reports.stream()
-                .filter(report -> !report.members().isEmpty())
+                .filter(report -> !report.members().isEmpty() && !report.isOutdated())
+                .filter(report -> !report.status().isLeader() || !Split.isOverruled(report, reports))
                 .max(Comparator.comparing(
                                 (StatusReport report) -> report.status().isLeader())
                         .thenComparing(report ->
@@ -104,7 +143,7 @@ public final class StatusAggregator {
      */
     public ClusterStatus status(boolean isServed) {
         if (newest.isEmpty()) {
-            return Diagnosis.of(all.stream().map(StatusReport::status).toList(), reports, List.of(), awaitingRestart());
+            return diagnose(rowsWithoutConfiguration());
         }
         StatusReport best = newest.get();
         List<NodeStatus> rows = new ArrayList<>();
@@ -119,20 +158,56 @@ public final class StatusAggregator {
                 .forEach(report -> rows.add(NodeStatuses.removed(report.status(), report.ownUrl())));
         all.stream()
                 .filter(report -> !reports.contains(report))
-                .map(report -> NodeStatuses.known(
-                        NodeStatuses.unreachable(
-                                report.url(), foreign(report) + report.clusterId() + BootstrapFindings.suffix(report)),
-                        report.id(),
-                        report.name(),
-                        false))
+                .map(report -> NodeStatuses.known(foreign(report), report.id(), report.name(), false))
                 .forEach(rows::add);
-        return Diagnosis.of(rows, reports, members(), awaitingRestart());
+        return diagnose(rows);
     }
 
-    private String foreign(StatusReport node) {
-        return reports.stream().anyMatch(ours -> isLeftBehind(node, ours))
-                ? NodeStatuses.LEFT_BEHIND
-                : NodeStatuses.FOREIGN;
+    /** Marks the old copies first, so that none is taken for the leader. */
+    private ClusterStatus diagnose(List<NodeStatus> rows) {
+        List<String> old = Stream.concat(
+                        reports.stream().filter(StatusReport::isOutdated),
+                        Split.find(reports).filter(Split::suspectsLeader).map(Split::leader).stream())
+                .map(StatusReport::id)
+                .toList();
+        List<NodeStatus> marked = rows.stream()
+                .map(row -> row.reachable() && old.contains(row.id())
+                        ? NodeStatuses.judged(row, MemberHealth.OUTDATED)
+                        : row)
+                .toList();
+        return Diagnosis.of(marked, reports, members(), awaitingRestart());
+    }
+
+    /** An endpoint without the group is no member of it. It is only listed if no node has the group. */
+    private List<NodeStatus> rowsWithoutConfiguration() {
+        if (!listed.isEmpty()) {
+            return listed.stream().map(this::listedRow).toList();
+        }
+        boolean isFound = all.stream().anyMatch(StatusReport::isReachable);
+        return all.stream()
+                .filter(report -> !isFound
+                        || !report.conditions().isEmpty()
+                        || UnreachableReason.of(report.status()) != UnreachableReason.NOT_OPENED)
+                .map(StatusReport::status)
+                .toList();
+    }
+
+    private NodeStatus listedRow(NodeStatus member) {
+        return all.stream()
+                .filter(report -> report.ownUrl().equals(member.url()))
+                .max(Comparator.comparing(StatusReport::isReachable))
+                .map(own -> NodeStatuses.known(
+                        own.status(), own.isReachable() ? own.id() : member.id(), member.name(), member.voter()))
+                .orElse(member);
+    }
+
+    private NodeStatus foreign(StatusReport node) {
+        boolean isLeftBehind = reports.stream().anyMatch(ours -> isLeftBehind(node, ours));
+        return NodeStatuses.unreachable(
+                node.url(),
+                isLeftBehind ? NodeStatuses.LEFT_BEHIND : NodeStatuses.FOREIGN,
+                "belongs to another cluster: " + (isLeftBehind ? "the one from before the recovery, " : "")
+                        + node.clusterId() + BootstrapFindings.suffix(node));
     }
 
     private NodeStatus row(Member member) {
@@ -141,7 +216,10 @@ public final class StatusAggregator {
                 .filter(status -> status.reachable() && status.id().equals(member.id()))
                 .findFirst();
         if (own.isPresent()) {
-            return NodeStatuses.seen(own.get(), member.refusal(), member.waitsFor());
+            // Its own configuration may be old, or empty.
+            NodeStatus known =
+                    NodeStatuses.known(own.get(), member.id(), own.get().name(), StatusReport.hasVote(member));
+            return NodeStatuses.seen(known, member.refusal(), member.waitsFor());
         }
         return NodeStatuses.seen(
                 NodeStatuses.known(
@@ -150,7 +228,7 @@ public final class StatusAggregator {
                                 .filter(status ->
                                         !status.reachable() && status.url().equals(member.url()))
                                 .findFirst()
-                                .orElseGet(() -> NodeStatuses.unreachable(
+                                .orElseGet(() -> UnreachableReason.STOPPED.status(
                                         member.url(), "another node responds at this address")),
                         member.id(),
                         name(member),

@@ -31,9 +31,9 @@ public record StatusReport(
     /** Assumed for a node that reports no version. */
     private static final String FIRST_RELEASE = "1.0";
 
-    public static StatusReport unreachable(URI endpoint, String problem) {
+    public static StatusReport unreachable(URI endpoint, Throwable failure) {
         return new StatusReport(
-                NodeStatuses.unreachable(endpoint, problem), List.of(), StatusResponse.NONE, "", Instant.now());
+                UnreachableReason.statusAfter(endpoint, failure), List.of(), StatusResponse.NONE, "", Instant.now());
     }
 
     /** Returns the report of a node that has sent something other than its status. It may say why it has not opened the group. */
@@ -47,7 +47,7 @@ public record StatusReport(
             status.add("conditions", conditions);
         }
         return new StatusReport(
-                NodeStatuses.unreachable(endpoint, UnreachableReason.problem(refusal)),
+                UnreachableReason.statusAfter(endpoint, refusal),
                 List.of(),
                 RecordJson.read(StatusResponse.class, status),
                 "",
@@ -62,13 +62,14 @@ public record StatusReport(
                 .allMatch(StatusReport::hasVote);
         String halted = json.has("halted") ? response.halted().orElse("") : haltOfRelease11(response);
         String memory = response.store().map(store -> memory(store, votes)).orElse("");
+        String problemCode = halted.isEmpty() ? memory : NodeStatuses.HALTED;
         NodeStatus status = new NodeStatus(
                 endpoint,
                 response.id(),
                 response.name().isEmpty() ? endpoint.toString() : response.name(),
                 votes,
                 true,
-                halted.isEmpty() ? memory : NodeStatuses.HALTED,
+                problemCode.replace('-', ' '),
                 response.role().toLowerCase(Locale.ROOT),
                 response.term(),
                 response.commitIndex(),
@@ -77,7 +78,9 @@ public record StatusReport(
                 "",
                 response.diskFull(),
                 underWay(response),
-                response.version().isEmpty() ? FIRST_RELEASE : response.version());
+                response.version().isEmpty() ? FIRST_RELEASE : response.version(),
+                problemCode,
+                "");
         return new StatusReport(status, members, response, halted, Instant.now());
     }
 
@@ -92,16 +95,31 @@ public record StatusReport(
         if (!votes && store.heapTooSmall()) {
             return NodeStatuses.TOO_SMALL;
         }
-        return store.memoryFull() ? "memory full" : store.memoryScarce() ? NodeStatuses.MEMORY_SCARCE : "";
+        return store.memoryFull() ? "memory-full" : store.memoryScarce() ? NodeStatuses.MEMORY_SCARCE : "";
+    }
+
+    /** Returns its conditions, or why it has failed to open the group. */
+    List<Condition> conditions() {
+        return conditions(response);
+    }
+
+    private static List<Condition> conditions(StatusResponse response) {
+        return response.conditions().stream()
+                // The entries of a snapshot are late until its download has ended.
+                .filter(stall -> response.snapshot().receiving().isEmpty() || !stall.is(ConditionCode.COMMIT_STALLED))
+                .toList();
+    }
+
+    /** Returns whether it knows that its data is an old copy. What it says about the group is void. */
+    public boolean isOutdated() {
+        return response.conditions().stream().anyMatch(condition -> condition.is(ConditionCode.OUTDATED));
     }
 
     private static String underWay(StatusResponse response) {
-        return response.conditions().stream()
+        return conditions(response).stream()
                 .filter(Condition::isStall)
-                // The entries of a snapshot are late until its download has ended.
-                .filter(stall -> response.snapshot().receiving().isEmpty() || !stall.is(ConditionCode.COMMIT_STALLED))
                 .findFirst()
-                .map(stall -> NodeStatuses.STALLS + stall.detail())
+                .map(stall -> "stalls: " + stall.detail())
                 .or(() -> response.slow().map(why -> "is slow: " + why))
                 .orElseGet(() -> progress(response.snapshot()));
     }
@@ -109,8 +127,9 @@ public record StatusReport(
     private static String progress(StatusResponse.Snapshot snapshot) {
         if (snapshot.receiving().isPresent()) {
             StatusResponse.Receiving receiving = snapshot.receiving().get();
-            return NodeStatuses.RECEIVES + receiving.index() + " from " + receiving.from() + ": " + receiving.bytes()
-                    + (receiving.totalBytes() > 0 ? " of " + receiving.totalBytes() : "") + " bytes";
+            return "receives the snapshot of index " + receiving.index() + " from " + receiving.from() + ": "
+                    + receiving.bytes() + (receiving.totalBytes() > 0 ? " of " + receiving.totalBytes() : "")
+                    + " bytes";
         }
         return snapshot.savingBytes().isPresent()
                 ? "saves a snapshot: " + snapshot.savingBytes().getAsLong() + " bytes so far"

@@ -6,85 +6,92 @@ import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
+import java.net.URI;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Why a node has not reported its status. Only a stopped one must be started.
  *
- * <p>The code of the node's error, or the type of the failure, decides the reason. The public {@link NodeStatus} has only a text
- * for it, so the client begins that text with the reason's own mark. What a node has written follows the mark, and decides nothing.
+ * <p>The code of the node's error, or the type of the failure, decides the reason. {@link NodeStatus#problemCode} carries it.
  */
 public enum UnreachableReason {
-    UNAUTHORIZED("needs a token: ", Advice.TOKEN),
-    FORBIDDEN("denies access: ", Advice.of("use another token, or have its line changed in the file of tokens")),
-    UNGROUPED(
-            "it has no groups",
-            Advice.of("name no group: ", new Advice("omit RaftClient.group()", "omit --group, unset RAFT_GROUP"))),
-    GROUPED(
-            "there are several groups on this port",
-            Advice.of(
-                    "list them: ",
-                    new Advice("ClusterAdmin.groups()", "raft-client groups"),
-                    "; then examine one: ",
-                    new Advice("RaftClient.group()", "raft-client --group NAME doctor"))),
-    NOT_OPENED(
-            "this node has not started the group ",
-            Advice.of("check the name: ", Advice.GROUPS, "; " + UnreachableReason.NOT_OPENED_BY_MEMBER)),
-    DISTRUSTED("is not trusted: ", Advice.TRUST),
-    NO_TLS(HttpFailure.NO_TLS, Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
-    TLS_ONLY(
-            "it accepts only TLS, so its address begins with https://",
-            Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
+    UNAUTHORIZED(Advice.TOKEN),
+    FORBIDDEN(Advice.of("use another token, or have its line changed in the file of tokens")),
+    UNGROUPED(Advice.of("name no group: ", new Advice("omit RaftClient.group()", "omit --group, unset RAFT_GROUP"))),
+    GROUPED(Advice.of(
+            "list them: ",
+            new Advice("ClusterAdmin.groups()", "raft-client groups"),
+            "; then examine one: ",
+            new Advice("RaftClient.group()", "raft-client --group NAME doctor"))),
+    NOT_OPENED(Advice.of("check the name: ", Advice.GROUPS, "; " + UnreachableReason.NOT_OPENED_BY_MEMBER)),
+    DISTRUSTED(Advice.TRUST),
+    NO_TLS(Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
+    TLS_ONLY(Advice.of("correct the addresses: ", Advice.ENDPOINTS)),
     SUSPENDED(
-            HttpFailure.NO_RESPONSE,
             Advice.of("its process is suspended or overloaded: resume it with kill -CONT PID, or look at its machine")),
-    CONNECT_TIMEOUT(
-            HttpFailure.NO_CONNECTION,
-            Advice.of("check that its machine runs, and that the network lets connections through")),
-    STOPPED(
-            "",
-            Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
+    CONNECT_TIMEOUT(Advice.of("check that its machine runs, and that the network lets connections through")),
+    STOPPED(Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
 
     /** The advice for a node that is known to be a member of the group. */
     static final String NOT_OPENED_BY_MEMBER =
             "wait if the node has just started; else its log says why, or its program does not start the group";
 
-    private final String mark;
-
     @SuppressWarnings("ImmutableEnumChecker") // Advice holds only two strings.
     private final Advice advice;
 
-    UnreachableReason(String mark, Advice advice) {
-        this.mark = mark;
+    UnreachableReason(Advice advice) {
+
         this.advice = advice;
     }
 
-    /** Returns the reason with whose mark {@link NodeStatus#problem} begins. */
+    /** Returns the reason that {@link NodeStatus#problemCode} names. */
     public static UnreachableReason of(NodeStatus node) {
         return Arrays.stream(values())
-                .filter(reason -> node.problem().startsWith(reason.mark))
+                .filter(reason -> node.problemCode().equals(reason.code()))
                 .findFirst()
                 .orElse(STOPPED);
     }
 
-    /** Returns the problem of a node that could not be asked. */
-    public static String problem(Throwable failure) {
-        String reason = String.valueOf(failure.getMessage());
-        return failure instanceof HttpFailure http && http.isDistrust() ? DISTRUSTED.mark + reason : reason;
+    /** Returns the status of a node that could not be asked. */
+    static NodeStatus statusAfter(URI url, Throwable failure) {
+        String text = String.valueOf(failure.getMessage());
+        if (!(failure instanceof HttpFailure http)) {
+            return STOPPED.status(url, text);
+        }
+        if (http.isDistrust()) {
+            return DISTRUSTED.status(url, "is not trusted: " + text);
+        }
+        if (http.isTimeout()) {
+            return (http.sent() ? SUSPENDED : CONNECT_TIMEOUT).status(url, text);
+        }
+        return (http.lacksTls() ? NO_TLS : STOPPED).status(url, text);
     }
 
-    /** Returns the problem of a node that has responded with something other than its status. */
-    public static String problem(NodeResponse response) {
+    /** Returns the status of a node that has responded with something else. */
+    static NodeStatus statusAfter(URI url, NodeResponse response) {
         boolean namesGroup = !Endpoint.groupPath(response.from()).isEmpty();
         return switch (response.code()) {
-            case "unauthorized" -> UNAUTHORIZED.mark + response.reason();
-            case "forbidden" -> FORBIDDEN.mark + response.reason();
-            case "not-encrypted" -> TLS_ONLY.mark;
-            case "group-required" -> GROUPED.mark;
-            case "no-group" -> NOT_OPENED.mark + Endpoint.groupName(response.from()) + cause(response);
-            case "no-such-path" -> namesGroup ? UNGROUPED.mark : response.reason();
-            default -> response.reason();
+            case "unauthorized" -> UNAUTHORIZED.status(url, "needs a token: " + response.reason());
+            case "forbidden" -> FORBIDDEN.status(url, "denies access: " + response.reason());
+            case "not-encrypted" -> TLS_ONLY.status(url, "it accepts only TLS, so its address begins with https://");
+            case "group-required" -> GROUPED.status(url, "there are several groups on this port");
+            case "no-group" ->
+                NOT_OPENED.status(
+                        url,
+                        "this node has not started the group " + Endpoint.groupName(response.from()) + cause(response));
+            case "no-such-path" ->
+                namesGroup ? UNGROUPED.status(url, "it has no groups") : STOPPED.status(url, response.reason());
+            default -> STOPPED.status(url, response.reason());
         };
+    }
+
+    NodeStatus status(URI url, String problem) {
+        return NodeStatuses.unreachable(url, code(), problem);
+    }
+
+    private String code() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static String cause(NodeResponse response) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A node could not be reached, or sent no readable response. */
 public final class HttpFailure extends IOException {
-    public static final String NO_RESPONSE = "no response in time";
-    public static final String NO_CONNECTION = "no connection in time";
-    public static final String NO_TLS = "it does not use TLS, so its address begins with http://";
+    private static final String NO_RESPONSE = "no response in time";
+    private static final String NO_CONNECTION = "no connection in time";
+    private static final String NO_TLS = "it does not use TLS, so its address begins with http://";
 
     /** The message of Java's exception when a server responds to a TLS handshake in plain text. */
     private static final String PLAIN_TEXT = "Unsupported or unrecognized SSL message";
@@ -33,7 +33,7 @@ public final class HttpFailure extends IOException {
         if (cause instanceof java.io.InterruptedIOException) {
             return sent ? NO_RESPONSE : NO_CONNECTION;
         }
-        if (cause instanceof javax.net.ssl.SSLException && PLAIN_TEXT.equals(cause.getMessage())) {
+        if (isPlainText(cause)) {
             return NO_TLS;
         }
         if (cause instanceof SSLPeerUnverifiedException) {
@@ -47,6 +47,20 @@ public final class HttpFailure extends IOException {
 
     private static boolean isLookupLate(@Nullable Throwable cause) {
         return cause instanceof java.net.UnknownHostException && cause.getCause() instanceof TimeoutException;
+    }
+
+    private static boolean isPlainText(@Nullable Throwable cause) {
+        return cause instanceof javax.net.ssl.SSLException && PLAIN_TEXT.equals(cause.getMessage());
+    }
+
+    /** Returns whether the node has responded to a TLS handshake in plain text. */
+    public boolean lacksTls() {
+        return isPlainText(getCause());
+    }
+
+    /** Returns whether the connection or the response has not come in time. */
+    public boolean isTimeout() {
+        return getCause() instanceof java.io.InterruptedIOException;
     }
 
     /** Returns whether the lookup of the node's name still runs, so that a later attempt may succeed. */

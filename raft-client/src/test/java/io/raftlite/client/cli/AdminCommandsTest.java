@@ -128,7 +128,7 @@ class AdminCommandsTest {
         assertThat(out.toString())
                 .containsPattern("B .* refused\n")
                 .containsPattern("C .* does not respond\n")
-                .endsWith("3 voters, configuration of index 9; 2 not taking part\n");
+                .endsWith("3 voters, configuration of index 9; tolerates no failure; 2 not taking part\n");
     }
 
     @Test

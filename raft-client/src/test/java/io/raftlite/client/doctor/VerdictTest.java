@@ -34,7 +34,7 @@ class VerdictTest {
 
     private static NodeStatus down(String name) {
         return NodeStatuses.known(
-                NodeStatuses.unreachable(
+                UnreachableReason.STOPPED.status(
                         URI.create("http://" + name.toLowerCase(java.util.Locale.ROOT) + ":5000"),
                         "connection refused"),
                 name,

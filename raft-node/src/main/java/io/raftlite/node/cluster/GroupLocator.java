@@ -167,7 +167,8 @@ public final class GroupLocator {
                                 || status.lastIndex() - peer.matchIndex() > LAGGING_ENTRIES
                                 || (peer.matchIndex() < status.commitIndex() && peer.silenceNanos() > timeoutNanos))
                         .map(peer -> peer.id().value())
-                        .toList());
+                        .toList(),
+                group.conditions().all());
     }
 
     /** Returns the ports of all nodes that this one knows. The settings may name replaced ones, so the catalog overrules them. */

@@ -1,6 +1,7 @@
 package io.raftlite.node.recovery;
 
 import io.raftlite.Member;
+import io.raftlite.health.GroupHealth;
 import io.raftlite.node.catalog.GroupEntry;
 import java.util.Collection;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public record GroupDecision(
 
     /** Returns how many voters may fail once the spares have caught up. */
     int tolerates() {
-        return Math.max(0, (members.voters + order.spares().size() - 1) / 2);
+        return GroupHealth.toleranceOf((long) members.voters + order.spares().size());
     }
 
     GroupDecision with(GroupOrder other) {

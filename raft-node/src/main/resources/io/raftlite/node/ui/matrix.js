@@ -19,7 +19,13 @@ const SHAPES = {
   halted: "M-3-6V6M3-6V6",
   refused: "M-6 0A6 6 0 1 1 6 0A6 6 0 1 1-6 0ZM-4 4 4-4",
   damaged: "M2-7-3-1 3 1-2 7",
+  outdated: "M-5-6H5L-5 6H5Z",
   failed: "M0-7V2M0 6v.1",
+  stopping: "M0-7V0M-4-4A6 6 0 1 0 4-4",
+  "disk-full": "M-6-5H6M-6 0H6M-6 5H6",
+  stalled: "M-6-5-1 0-6 5M4-6V6",
+  "no-leader": "M-4-3A4 4 0 1 1 0 1V2M0 6v.1",
+  warning: "M0-7 7 0 0 7-7 0Z",
   down: "M-5-5 5 5M5-5-5 5"
 };
 
@@ -30,8 +36,11 @@ let page = 0;
 const mark = state => svg("svg", {class: `state ${state}`, viewBox: "-9 -9 18 18", "aria-hidden": "true"},
   svg("title", {}, state), svg("path", {d: SHAPES[state] ?? SHAPES.starting}));
 
+/* A leader with a fault has two marks. */
+const statesOf = ({state, health}) => health === "ok" ? [state] : state === "leader" ? [state, health] : [health];
+
 const statesAt = ({replicas, move}, id) => [
-  replicas.find(replica => replica.node === id)?.state, move?.to === id && "moving in", move?.from === id && "moving out"
+  ...replicas.filter(replica => replica.node === id).flatMap(statesOf), move?.to === id && "moving in", move?.from === id && "moving out"
 ].filter(Boolean);
 
 /* Prefers this node, which has the token already. Another node is asked only if the group does not run here. */
@@ -67,7 +76,7 @@ export function showMatrix(latest = cluster) {
   cluster = latest;
   const words = filter.value.toLowerCase().split(/\s+/).filter(Boolean);
   const found = cluster.groups.filter(group => {
-    const text = [group.name, group.text, group.move ? "moving" : "", ...group.replicas.map(replica => replica.state)].join(" ");
+    const text = [group.name, group.text, group.move ? "moving" : "", ...group.replicas.flatMap(statesOf)].join(" ");
     return words.every(word => text.includes(word));
   });
   const last = Math.max(0, Math.ceil(found.length / PAGE) - 1);

@@ -1,11 +1,10 @@
-/* Judges the groups and the cluster from GET /api/v1/overview. */
+/* Ranks and words what GET /api/v1/overview says about the health of the groups. */
 
 import {list, number, plural, quoted} from "./words.js";
 
 const CATALOG = "_catalog";
-const REPAIRABLE = ["refused", "damaged"];
-const FAILED = ["down", "halted", "failed", ...REPAIRABLE];
-const AWAY = [...FAILED, "starting"];
+const REPAIRABLE = ["outdated", "refused", "damaged"];
+const ARRIVING = ["starting", "no-leader", "lagging"];
 const NAMED = 3;
 
 const byName = new Intl.Collator("en", {numeric: true}).compare;
@@ -13,10 +12,10 @@ const some = items => list(items.length > NAMED
   ? [...items.slice(0, NAMED).map(item => item.name), `${number(items.length - NAMED)} more`] : items.map(item => item.name));
 const failures = (count, what) => count === 0 ? `no ${what}` : plural(count, what);
 
-/* How many zones may fail, if those with the most running voters fail first. A node without a zone is its own. */
+/* How many zones may fail, if those with the most reliable voters fail first. A node without a zone is its own. */
 function zonesTolerated(group, nodes) {
   const votes = new Map();
-  for (const replica of group.replicas.filter(one => one.voter && !AWAY.includes(one.state))) {
+  for (const replica of group.replicas.filter(one => one.voter && one.reliable)) {
     const zone = nodes.get(replica.node).zone || `node ${replica.node}`;
     votes.set(zone, (votes.get(zone) ?? 0) + 1);
   }
@@ -30,7 +29,7 @@ function condition({tolerates, replicas, move}, isZoneRisk) {
   if (!replicas.some(replica => replica.state === "leader")) return {rank: 1, level: "bad", text: "unavailable: no leader"};
   const spare = `tolerates ${failures(tolerates, "failure")}`;
   // The target of a move is expected to start and to catch up.
-  const isFaulty = ({node, state}) => (node === move?.to ? FAILED : [...AWAY, "lagging"]).includes(state);
+  const isFaulty = ({node, health}) => health !== "ok" && !(node === move?.to && ARRIVING.includes(health));
   if (replicas.some(isFaulty)) return {rank: 2, level: "warn", text: `degraded, ${spare}`};
   if (isZoneRisk) return {rank: 3, level: "warn", text: "one zone can stop it"};
   return move ? {rank: 4, level: "good", text: `moving, ${spare}`} : {rank: 5, level: "good", text: spare};
@@ -46,7 +45,7 @@ export function judge(overview) {
       node.groups++;
       node.leads += replica.state === "leader" ? 1 : 0;
       node.bytes += group.bytes;
-      node.needsRepair ||= REPAIRABLE.includes(replica.state);
+      node.needsRepair ||= REPAIRABLE.includes(replica.health);
     }
     const zones = zonesTolerated(group, nodes);
     return {...group, zones, ...condition(group, hasZones && zones === 0 && group.tolerates > 0)};
