@@ -53,7 +53,7 @@ final class ForkDetector {
                 && !leader.isNone()
                 && !leader.equals(request.envelope().from());
         EntryId conflict = conflictIn(request);
-        if (!isRival && conflict == null && !hasLedAlone()) {
+        if (!isRival && conflict == null && !bypassesOnlyVoter(request)) {
             return true;
         }
         long theirs = request.envelope()
@@ -141,18 +141,31 @@ final class ForkDetector {
     }
 
     /**
-     * Returns whether this server leads the current term as the only voter, or did before its restart. No other server can then lead this
-     * term or a later one: it needs this vote, or a configuration that this disk has stored.
+     * Returns whether this server may have led as the only voter, and another one has been elected or has committed without it. In plain
+     * Raft both need this disk, until it has stored the next configuration. A restart or a later term does not hide that.
      */
-    private boolean hasLedAlone() {
-        if (!server.votedFor().equals(server.self()) || !mayCommitAlone()) {
+    private boolean bypassesOnlyVoter(Message request) {
+        if (server.configuration().isVoter(request.envelope().from()) || !mayCommitAlone()) {
             return false;
         }
-        // The leader of a term that has begun in this configuration has had our vote.
         RaftLog log = server.log();
-        long configurationTerm = log.term(Math.max(log.base().index(), aloneSince()));
+        long since = aloneSince();
+        long configurationTerm = log.term(Math.max(log.base().index(), since));
+        // A snapshot hides the term of its configuration.
+        boolean mayHaveLed = log.lastId().term() > (since < log.base().index() ? 1 : configurationTerm);
+        boolean hasOurVote = request.term() == server.term()
+                && server.votedFor().equals(request.envelope().from());
+        // The leader that has appended this configuration did not need our vote.
+        boolean lacksVote = !hasOurVote && request.term() > configurationTerm;
         return server.role() instanceof Leader
-                || (log.lastId().term() == server.term() && configurationTerm < server.term());
+                || (mayHaveLed && (lacksVote || leaderCommit(request) > log.lastIndex()));
+    }
+
+    private static long leaderCommit(Message request) {
+        if (request instanceof AppendRequest append) {
+            return append.leaderCommit();
+        }
+        return request instanceof Message.Heartbeat heartbeat ? heartbeat.leaderCommit() : 0;
     }
 
     /** Returns the index since which this server is the only voter. The old branch may have added learners or changed addresses since. */

@@ -134,6 +134,28 @@ class OutdatedCopyTest {
         assertThat(old.raft.outdated()).map(Outdated::cause).contains(Cause.SUPERSEDED);
     }
 
+    /** Both branches have used term 2, so no later append would show that they differ. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 9"})
+    void an_only_voter_that_has_led_is_superseded_also_in_a_later_term(boolean hasVoted, long leaderCommit) {
+        TestServer old = server(ALONE, new HardState(3, hasVoted ? B : NodeId.NONE), 2);
+
+        old.receive(new Heartbeat(fromB(9), 3, leaderCommit, 0));
+
+        assertThat(old.raft.outdated()).map(Outdated::cause).contains(Cause.SUPERSEDED);
+    }
+
+    /** It has sent the entry that makes B a voter, and lost it in a crash. */
+    @Test
+    void an_only_voter_follows_a_leader_that_has_its_vote_and_has_committed_nothing_without_it() {
+        TestServer sound = server(ALONE, new HardState(3, B), 2);
+        long lastIndex = sound.status().lastIndex();
+
+        sound.receive(new Heartbeat(fromB(lastIndex + 1), 3, lastIndex, 0));
+
+        assertThat(sound.status().leader()).isEqualTo(B);
+    }
+
     @Test
     void an_only_voter_that_has_not_led_since_its_rollback_follows() {
         TestServer old = server(ALONE, new HardState(1, A));
