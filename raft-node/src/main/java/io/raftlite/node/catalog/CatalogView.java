@@ -109,7 +109,7 @@ public record CatalogView(
         }
         return !group.hasNode
                 && !isLeftover
-                && copy.status().filter(own -> mayBeAddedAgain(own, group)).isEmpty();
+                && copy.status().filter(own -> mayBeMember(own, group)).isEmpty();
     }
 
     /** The cluster id of a copy is the id of its group, unless the copy was recovered or its file {@code group} is damaged. */
@@ -125,8 +125,8 @@ public record CatalogView(
     }
 
     /** The group's leader reports a change later. A higher index alone does not show one: an old copy may have continued by itself. */
-    private static boolean mayBeAddedAgain(Status own, Group group) {
-        return own.configurationIndex() > group.configurationIndex
+    private static boolean mayBeMember(Status own, Group group) {
+        return own.configurationIndex() >= group.configurationIndex
                 && own.configuration().contains(own.self())
                 && own.configuration().voters().stream().anyMatch(voter -> group.voters.contains(voter.value()));
     }

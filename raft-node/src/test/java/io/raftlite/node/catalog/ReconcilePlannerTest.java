@@ -454,6 +454,14 @@ class ReconcilePlannerTest {
     }
 
     @Test
+    void a_rescued_copy_with_the_listed_members_runs_at_a_node_with_another_id() {
+        list(copy("A").cluster("id"));
+        CatalogView view = CatalogView.of(state, "catalog", catalog.status().configuration(), "http://rescue:1");
+
+        assertThat(view.excludes(GROUP, copy("A").cluster("id").leading().local())).isFalse();
+    }
+
+    @Test
     void a_member_is_outdated_only_if_it_leads_alone_in_an_earlier_configuration() {
         list(copy("A").at(12));
 
