@@ -1,5 +1,8 @@
 package io.raftlite.node.cluster;
 
+import io.raftlite.node.engine.Engine;
+import java.util.ArrayList;
+import java.net.URI;
 import io.raftlite.Status;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -84,14 +87,15 @@ public final class CatalogReplica implements CatalogGroup {
 
     /** Returns addresses of other members that need not be in this copy's configuration, which may be old or empty. */
     List<String> contacts() {
-        Stream<String> configured = Stream.concat(config.members().values().stream(), config.join().stream())
-                .filter(port -> !port.equals(config.members().get(config.self())))
-                .map(port -> Addresses.inGroup(port, Catalog.NAME).toString());
-        return Stream.concat(
-                        catalog.engine().bootstrap().lastCaller().stream(),
-                        status().configuration().members().isEmpty() ? configured : Stream.empty())
-                .toList();
-    }
+Engine engine = catalog.engine();
+List<String> contacts = new ArrayList<>();
+engine.transport().address(engine.loop().lastSender()).map(URI::toString).ifPresent(contacts::add);
+engine.bootstrap().lastCaller().ifPresent(contacts::add);
+if (status().configuration().members().isEmpty()) {
+config.join().ifPresent(port -> contacts.add(Addresses.inGroup(port, Catalog.NAME).toString()));
+}
+return contacts;
+}
 
     void startSnapshots() {
         var unused = host.checks()

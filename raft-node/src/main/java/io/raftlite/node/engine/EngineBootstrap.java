@@ -116,7 +116,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         return isRefused;
     }
 
-    /** Returns the address of the last member of this cluster that has called. An old copy may know no other. */
+    /** Returns the address of the last member of this cluster that has called this one while it was empty or refused. */
     public Optional<String> lastCaller() {
         return lastCaller;
     }

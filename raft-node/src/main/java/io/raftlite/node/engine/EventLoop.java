@@ -24,6 +24,7 @@ public final class EventLoop extends ReplicaLoop implements Inbox {
     private final Consumer<Throwable> halted;
     private final LongConsumer late;
     private final CountDownLatch hasEnded = new CountDownLatch(1);
+    private volatile NodeId lastSender = NodeId.NONE;
 
     /**
      * @param admits says whether a message is queued, or dropped
@@ -48,9 +49,17 @@ public final class EventLoop extends ReplicaLoop implements Inbox {
 
     @Override
     public void receive(Message message) {
+        if (message.isRequest() && !lastSender.equals(message.envelope().from())) {
+            lastSender = message.envelope().from();
+        }
         if (admits.test(message)) {
             super.receive(message);
         }
+    }
+
+    /** Returns the sender of the last request, even if the replica has ignored it; {@link NodeId#NONE} before the first. */
+    public NodeId lastSender() {
+        return lastSender;
     }
 
     @Override
