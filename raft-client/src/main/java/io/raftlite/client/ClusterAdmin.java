@@ -310,7 +310,7 @@ public final class ClusterAdmin {
     /**
      * Brings back a member whose disk was wiped, damaged, or replaced by an old copy, under its own id and address. It must run; if it
      * cannot start, move its directory aside first. On nodes with groups, this repairs every group where the others refuse the member or
-     * its copy is damaged, and leaves the rest alone. The member never leaves a group, and nothing is deleted. After any failure, call
+     * its copy is damaged or outdated, and leaves the rest alone. The member never leaves a group, and nothing is deleted. After any failure, call
      * this again to continue.
      *
      * <p>It fails with the code {@code invalid-change} if the member is sound, {@code no-quorum} if the other voters are no majority,

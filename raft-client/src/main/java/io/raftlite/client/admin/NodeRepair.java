@@ -52,7 +52,8 @@ public final class NodeRepair {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
     private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
-    private static final Set<Next> BLOCKED = EnumSet.of(Next.NO_QUORUM, Next.DOWN, Next.OPEN_FAILED);
+    private static final Set<Next> BLOCKED =
+            EnumSet.of(Next.NO_QUORUM, Next.ONLY_OUTDATED, Next.DOWN, Next.OPEN_FAILED);
 
     private final AdminRequests cluster;
     private final Consumer<Progress> progress;

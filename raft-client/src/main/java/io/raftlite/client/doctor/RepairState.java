@@ -18,9 +18,16 @@ import java.util.OptionalLong;
  * @param cause why the member needs a repair; empty if it is sound, or if that is not known yet
  * @param detail says why nothing can be done, or what is awaited; without a quorum, the ids of the missing voters, with commas
  * @param leader the status of the leader, if it responds
+ * @param foundsAlone whether the member would bootstrap a second cluster on an empty directory
  */
 public record RepairState(
-        Member member, Optional<Cause> cause, Next next, String detail, Optional<StatusReport> leader, int tolerates) {
+        Member member,
+        Optional<Cause> cause,
+        Next next,
+        String detail,
+        Optional<StatusReport> leader,
+        int tolerates,
+        boolean foundsAlone) {
 
     /** What a repair does next. */
     public enum Next {
@@ -38,6 +45,8 @@ public record RepairState(
         OPEN_FAILED,
         DOWN,
         NO_QUORUM,
+        /** Only an outdated copy responds, which does not know the present members. */
+        ONLY_OUTDATED,
         OLD_RELEASE
     }
 
@@ -75,7 +84,9 @@ public record RepairState(
                     "",
                     false,
                     OptionalLong.empty());
-            return Optional.of(new RepairState(unknown, Optional.empty(), Next.NO_QUORUM, wanted, Optional.empty(), 0));
+            Next next =
+                    group.reports().stream().anyMatch(StatusReport::isOutdated) ? Next.ONLY_OUTDATED : Next.NO_QUORUM;
+            return Optional.of(new RepairState(unknown, Optional.empty(), next, wanted, Optional.empty(), 0, false));
         }
         return MemberLists.find(survey.status().nodes(), wanted, NodeStatus::id, node -> NodeStatuses.ofNode(node)
                         .name())
@@ -183,7 +194,13 @@ public record RepairState(
 
         private RepairState state(Next next, String detail) {
             return new RepairState(
-                    member, cause(), next, detail, leader(), group.status().tolerates());
+                    member,
+                    cause(),
+                    next,
+                    detail,
+                    leader(),
+                    group.status().tolerates(),
+                    group.has(node, own -> own.response().foundsAlone()));
         }
     }
 }

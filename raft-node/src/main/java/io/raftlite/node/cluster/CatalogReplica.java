@@ -1,8 +1,5 @@
 package io.raftlite.node.cluster;
 
-import io.raftlite.node.engine.Engine;
-import java.util.ArrayList;
-import java.net.URI;
 import io.raftlite.Status;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
@@ -12,20 +9,22 @@ import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.catalog.CatalogGroup;
 import io.raftlite.node.config.GroupConfigs;
+import io.raftlite.node.engine.Engine;
 import io.raftlite.node.engine.EngineBootstrap;
 import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Runs the member of the catalog's own group at this node. */
 public final class CatalogReplica implements CatalogGroup {
@@ -87,15 +86,20 @@ public final class CatalogReplica implements CatalogGroup {
 
     /** Returns addresses of other members that need not be in this copy's configuration, which may be old or empty. */
     List<String> contacts() {
-Engine engine = catalog.engine();
-List<String> contacts = new ArrayList<>();
-engine.transport().address(engine.loop().lastSender()).map(URI::toString).ifPresent(contacts::add);
-engine.bootstrap().lastCaller().ifPresent(contacts::add);
-if (status().configuration().members().isEmpty()) {
-config.join().ifPresent(port -> contacts.add(Addresses.inGroup(port, Catalog.NAME).toString()));
-}
-return contacts;
-}
+        Engine engine = catalog.engine();
+        List<String> contacts = new ArrayList<>();
+        engine.transport()
+                .address(engine.loop().lastSender())
+                .map(URI::toString)
+                .ifPresent(contacts::add);
+        engine.bootstrap().lastCaller().ifPresent(contacts::add);
+        if (status().configuration().members().isEmpty()) {
+            config.join()
+                    .ifPresent(port ->
+                            contacts.add(Addresses.inGroup(port, Catalog.NAME).toString()));
+        }
+        return contacts;
+    }
 
     void startSnapshots() {
         var unused = host.checks()

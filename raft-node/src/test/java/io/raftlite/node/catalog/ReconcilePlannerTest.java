@@ -458,7 +458,8 @@ class ReconcilePlannerTest {
         list(copy("A").cluster("id"));
         CatalogView view = CatalogView.of(state, "catalog", catalog.status().configuration(), "http://rescue:1");
 
-        assertThat(view.excludes(GROUP, copy("A").cluster("id").leading().local())).isFalse();
+        assertThat(view.excludes(GROUP, copy("A").cluster("id").leading().local()))
+                .isFalse();
     }
 
     @Test
