@@ -144,8 +144,11 @@ public final class MemberBootstrap {
     public void onCall(NodeId caller, Evidence evidence) {
         decide(replica.status());
         if (stage == Stage.ALONE && evidence.isOfSameLog() && evidence.knowsOtherDisk()) {
-            // This is no second log, but an old copy of the caller's.
-            replica.markOutdated(Outdated.superseded(replica.status()));
+            // This is no second log, but an old copy of the caller's. Without a leader, the caller may have a lost
+            // configuration.
+            if (evidence.hasLeader()) {
+                replica.markOutdated(Outdated.superseded(replica.status()));
+            }
             return;
         }
         guard.onCall(caller, evidence);

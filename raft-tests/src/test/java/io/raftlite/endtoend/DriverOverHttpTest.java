@@ -291,6 +291,11 @@ class DriverOverHttpTest {
         Envelope ofLeader = new Envelope(old.config().cluster(), NodeId.of("B"), NodeId.of("A"), 7, 1, 1)
                 .with(new Handshake(7, Member.NO_DISK, old.status().logId(), 20));
 
+        // A former leader may have been cut off with a bar that was never committed.
+        old.receive(new Message.PreVoteRequest(ofLeader, 2, new EntryId(20, 1)));
+        old.call((replica, result) -> replica.inspect(() -> {}, result)).get(1, MINUTES);
+        assertThat(old.outdated()).isEmpty();
+
         old.receive(new Message.Heartbeat(ofLeader, 2, 19, 0));
 
         await().atMost(RunningProcess.LIMIT)

@@ -149,7 +149,6 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         loop.execute(() -> member().onCall(caller, evidence));
         if (evidence.knowsOtherDisk()
                 && !evidence.hasLeader()
-                && !evidence.isOfSameLog()
                 && birth.initial().members().size() == 1) {
             askForLeader(caller, evidence);
         }
@@ -160,7 +159,7 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         loop.call(replica -> replica.committedAt(caller));
     }
 
-    /** A sole founder from a backup halts only for a cluster with a leader, and the headers of release 1.4 do not show one. */
+    /** A sole founder from a backup or an old copy gives way only to a cluster with a leader, and the headers of release 1.4 do not show one. */
     private void askForLeader(NodeId caller, Evidence evidence) {
         if (isAsking.getAndSet(true)) {
             return;
@@ -168,8 +167,14 @@ public final class EngineBootstrap implements MemberBootstrap.Host, EvidenceList
         host.background().execute(() -> {
             try {
                 if (host.hasLeader(evidence.address())) {
-                    Evidence led = Evidence.ofLog(evidence.isOfSameCluster(), true, true);
-                    onCall(caller, led.at(evidence.address()));
+                    Evidence led = new Evidence(
+                            Evidence.Kind.LOG,
+                            evidence.isOfSameCluster(),
+                            true,
+                            true,
+                            evidence.address(),
+                            evidence.isOfSameLog());
+                    onCall(caller, led);
                 }
             } finally {
                 isAsking.set(false);
