@@ -17,6 +17,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Query;
+import io.raftlite.replica.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,8 @@ final class WatchHandlers {
         }
         // Compare with the history, not the status: after a start, that counts a snapshot that is still being read.
         if (from.isPresent() && from.get() <= history.lastIndex()) {
-            return begin(request, scope, from.get());
+            // This read needs no leader, but an outdated copy fails it.
+            return afterRead(Consistency.STALE, now -> begin(request, scope, from.get()));
         }
         return afterRead(now -> from.orElse(now) <= now
                 ? begin(request, scope, from.orElse(now))
@@ -86,8 +88,13 @@ final class WatchHandlers {
 
     /** Continues with an index that includes every write that was acknowledged before, on any node. */
     private CompletableFuture<ApiResponse> afterRead(LongFunction<CompletableFuture<ApiResponse>> next) {
-        return gateway.read(
-                () -> gateway.node().calls().read(Query.load()).thenCompose(now -> next.apply(now.index())));
+        return afterRead(Consistency.LINEARIZABLE, next);
+    }
+
+    private CompletableFuture<ApiResponse> afterRead(
+            Consistency consistency, LongFunction<CompletableFuture<ApiResponse>> next) {
+        return gateway.read(() ->
+                gateway.node().calls().read(Query.load(), consistency, 0).thenCompose(now -> next.apply(now.index())));
     }
 
     /** Returns the last index that the client knows, if it says one. */

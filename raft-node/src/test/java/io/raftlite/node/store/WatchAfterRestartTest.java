@@ -8,6 +8,7 @@ import io.raftlite.ports.FreePorts;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,21 @@ class WatchAfterRestartTest {
             assertThat(watch.next()).isEqualTo(second + " a=2");
             long third = submit(node, "SET a=3");
             assertThat(watch.next()).isEqualTo(third + " a=3");
+        }
+    }
+
+    @Test
+    void an_outdated_copy_streams_none_of_its_history() throws Exception {
+        try (RaftNode node = start()) {
+            submit(node, "SET a=1");
+            submit(node, "SET a=2");
+        }
+        Files.writeString(directory.resolve("outdated"), "SUPERSEDED index=0 term=0 recoveries=0 crc32c=551290f2\n");
+
+        try (RaftNode node = KeyValueNode.start(Flags.config("id", "A", "port", port, "data", directory.toString()))) {
+            assertThat(WatchStream.request(node.config().advertise(), "?key=a", "0")
+                            .statusCode())
+                    .isEqualTo(503);
         }
     }
 
