@@ -53,7 +53,7 @@ public final class NodeRepair {
     private static final Duration MAX_SETTLING = Duration.ofSeconds(10);
     private static final Set<Next> STEPS = EnumSet.of(Next.TRANSFER, Next.BAR, Next.MOVE_ASIDE, Next.READMIT);
     private static final Set<Next> BLOCKED =
-            EnumSet.of(Next.NO_QUORUM, Next.ONLY_OUTDATED, Next.DOWN, Next.OPEN_FAILED);
+            EnumSet.of(Next.NO_QUORUM, Next.ONLY_OUTDATED, Next.SPLIT, Next.DOWN, Next.OPEN_FAILED);
 
     private final AdminRequests cluster;
     private final Consumer<Progress> progress;
@@ -98,7 +98,7 @@ public final class NodeRepair {
 
     /** A node that has just started may not listen yet, not have been refused, or not have found its damage. Another may be restarting. */
     private boolean isUndecided() {
-        return (causes.isEmpty() && has(Next.DOWN, Next.OBSERVE, Next.NOT_OPENED))
+        return (causes.isEmpty() && has(Next.DOWN, Next.OBSERVE, Next.SPLIT, Next.NOT_OPENED))
                 || states.values().stream().anyMatch(RepairState::awaitsOthers);
     }
 

@@ -47,6 +47,8 @@ public record RepairState(
         NO_QUORUM,
         /** Only an outdated copy responds, which does not know the present members. */
         ONLY_OUTDATED,
+        /** The member leads beside the others, and has not seen the proof that its copy is old. */
+        SPLIT,
         OLD_RELEASE
     }
 
@@ -116,6 +118,12 @@ public record RepairState(
                 return state(Next.DOWN, "it has halted");
             }
             boolean seemsSound = cause().isEmpty() && own != MemberState.NOT_OPENED;
+            if (seemsSound
+                    && Split.find(group.reports())
+                            .filter(split -> split.leader().id().equals(member.id()))
+                            .isPresent()) {
+                return state(Next.SPLIT, "");
+            }
             if (seemsSound && (isReady() || group.status().leader().isPresent() || hasQuorumOfOthers())) {
                 return state(isReady() ? Next.NOTHING : Next.OBSERVE, "it is not ready");
             }
