@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
+import io.raftlite.ports.FreePorts;
 import io.raftlite.ports.LocalNodes;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +47,7 @@ class RolledBackGroupsTest {
                 admin.createGroup(group, "store", List.of("C"), WAIT);
             }
             takeImage();
+            start("C", "C");
             admin.moveGroup("moved", "C", "B", WAIT);
             for (String group : List.of("again", "deleted", "pruned")) {
                 admin.deleteGroup(group, WAIT);
@@ -74,6 +78,33 @@ class RolledBackGroupsTest {
         }
     }
 
+    @Test
+    void an_only_founder_learns_of_a_move_from_a_leader_that_its_image_does_not_know() throws Exception {
+        nodes.reserve("C");
+        start("C", "C").create("moved", "store", Set.of("C"), WAIT).join();
+        takeImage();
+        start("C", "C");
+        for (String id : List.of("A", "B")) {
+            NodeConfig config = NodeConfig.joining(
+                            id,
+                            URI.create("http://localhost:" + FreePorts.next()),
+                            nodes.addresses().get("C"))
+                    .data(directory.resolve(id))
+                    .build();
+            nodes.put(id, RaftGroups.builder(config).stores().start());
+        }
+        await().atMost(WAIT).until(() -> nodes.all().stream()
+                .map(node -> node.catalog().orElseThrow().status().configuration())
+                .allMatch(members -> members.voters().size() == 3 && !members.isJoint()));
+        String founder = nodes.get("C").catalog().orElseThrow().status().self().value();
+        assertThat(nodes.get("A").move("moved", founder, "B", WAIT).join()).isTrue();
+        nodes.stop("C");
+
+        RaftGroups old = start("C", "image");
+
+        await().atMost(WAIT).until(() -> old.find("moved").isEmpty());
+    }
+
     private RaftClient client() {
         return RaftClient.builder()
                 .endpoints(List.of(nodes.addresses().get("A")))
@@ -96,6 +127,5 @@ class RolledBackGroupsTest {
                 Files.copy(file, directory.resolve("image").resolve(data.relativize(file)));
             }
         }
-        start("C", "C");
     }
 }

@@ -31,6 +31,8 @@ public final class CatalogReplica implements CatalogGroup {
     /** A command of a full catalog takes milliseconds, so a start must not replay the usual 64 MB of them. */
     private static final int MAX_REPLAYED_ENTRIES = 500;
 
+    private static final long POLL_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** Taken from the data, because the settings of a node that has joined lack it. */
     private final String clusterName;
 
@@ -39,6 +41,7 @@ public final class CatalogReplica implements CatalogGroup {
     private final Catalog machine;
     private final RunningGroup catalog;
     private final Set<String> copies;
+    private volatile long polledNanos = System.nanoTime();
 
     /**
      * Starts the group.
@@ -101,11 +104,48 @@ public final class CatalogReplica implements CatalogGroup {
         return contacts;
     }
 
-    void startSnapshots() {
+    void startChecks() {
+        var unusedPoll = host.checks()
+                .add(
+                        config.name() + " [GROUP] the check of absent nodes",
+                        () -> System.nanoTime() - polledNanos >= POLL_NANOS
+                                && !absentPeers().isEmpty(),
+                        this::wakeForRival);
         var unused = host.checks()
                 .add(config.name() + " [GROUP] the snapshot of the catalog", this::needsSnapshot, () -> {
                     var unusedResult = catalog.takeSnapshot();
                 });
+    }
+
+    /** Returns the members that this one does not hear, if it is a quiescent leader. */
+    private List<Status.Peer> absentPeers() {
+        Status status = catalog.engine().monitor().published();
+        if (catalog.isStopping() || !status.isLeader() || !status.asleep()) {
+            return List.of();
+        }
+        return status.peers().stream()
+                .filter(peer -> peer.silenceNanos() >= config.electionTimeout().toNanos()
+                        || catalog.engine()
+                                .transport()
+                                .status(peer.id())
+                                .filter(link -> !link.reachable())
+                                .isPresent())
+                .toList();
+    }
+
+    /**
+     * An only founder that returns on an old image calls nobody, and a quiescent leader would call it only within a minute. All of its
+     * outdated groups would serve until then. Blocks.
+     */
+    private void wakeForRival() {
+        boolean hasRival = absentPeers().stream()
+                .flatMap(peer -> catalog.engine().address(peer.id()).stream())
+                .flatMap(member -> host.security().peers().tryStatus(member.toString()).stream())
+                .anyMatch(report -> report.status().role().equals("leader"));
+        polledNanos = System.nanoTime();
+        if (hasRival) {
+            var unused = read();
+        }
     }
 
     private boolean needsSnapshot() {

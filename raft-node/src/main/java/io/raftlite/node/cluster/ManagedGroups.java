@@ -149,7 +149,7 @@ public final class ManagedGroups implements LocalGroups {
                         config.name() + " [GROUP] the check of the catalog",
                         () -> !catalog.group().isStopping(),
                         reconciler::run);
-        catalog.startSnapshots();
+        catalog.startChecks();
         removalTask = host.checks()
                 .add(
                         config.name() + " [GROUP] the check of its removal",
