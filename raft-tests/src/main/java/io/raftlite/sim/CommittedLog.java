@@ -144,6 +144,22 @@ final class CommittedLog {
         return at(index).entry;
     }
 
+    /** Returns whether this entry is committed. */
+    boolean contains(EntryId id) {
+        Committed found = committed.get(id.index());
+        return found != null && found.entry.id().equals(id);
+    }
+
+    /** Returns the configuration that is in effect at a committed index. */
+    Configuration configurationAt(long index) {
+        return configurations.floorEntry(index).getValue();
+    }
+
+    /** Returns the index of the configuration that is in effect at a committed index. */
+    long configurationIndexAt(long index) {
+        return configurations.floorKey(index);
+    }
+
     Optional<ByteBuffer> command(long index) {
         return at(index).command;
     }

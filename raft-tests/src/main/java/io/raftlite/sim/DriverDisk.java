@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
+import io.raftlite.Outdated;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.driver.MemberStorage;
@@ -70,6 +71,16 @@ final class DriverDisk implements MemberStorage {
     @Override
     public void markWiped(String reason) {
         isWiped = true;
+    }
+
+    @Override
+    public Optional<Outdated> outdated() {
+        return storage.outdated();
+    }
+
+    @Override
+    public void storeOutdated(Optional<Outdated> proof) {
+        storage.storeOutdated(proof);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.List;
 final class ExpectedStorage {
     private final SnapshotMeta bootstrap;
     private final ModelLog log = new ModelLog();
+    private long commitHint;
     private HardState hardState;
 
     /** Starts with the current content of a disk. */
@@ -77,12 +78,18 @@ final class ExpectedStorage {
         return hardState;
     }
 
+    /** Returns the commit hint of the last write; 0 before the first one. */
+    long commitHint() {
+        return commitHint;
+    }
+
     ModelLog log() {
         return log;
     }
 
     void add(Ready.Persist persist) {
         hardState = persist.hardState();
+        commitHint = persist.commitHint();
         log.change(persist);
     }
 

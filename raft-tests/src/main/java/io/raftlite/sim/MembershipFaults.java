@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
+import io.raftlite.HardState;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RepairStep;
@@ -17,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
  * copy.
  *
  * <p>A disk is lost or damaged only while every log has the same configuration, and it binds that disk to its server.
- * Before that, an empty disk would look like a first start. The disk of the only initial member is never lost, because
- * that server would start a new cluster. Until the server was repaired, or removed and added again, no other server is removed, and
- * no other disk is lost or damaged.
+ * Before that, an empty disk would look like a first start. The only initial member gets an empty disk only in a repair,
+ * and is then started to join, because it would found a new cluster. Until the server was repaired, or removed and added again, no
+ * other server is removed or barred, and no other disk is lost or damaged.
  */
 final class MembershipFaults {
     private static final int MAX_SERVERS = 7;
@@ -128,6 +129,11 @@ final class MembershipFaults {
         }
     }
 
+    /** Asks for the removal of a member. */
+    void remove(NodeId id) {
+        var unused = change(new ConfigurationChange.Remove(id));
+    }
+
     /** Changes the address of a member; sometimes to one that is in use, which must be refused. */
     void move() {
         any(configuration().members())
@@ -188,43 +194,67 @@ final class MembershipFaults {
     }
 
     /**
-     * Starts a server on an earlier copy of its disk, as if the image of its machine was restored. If a leader finds out
-     * that entries are missing, the server is brought back, with or without this disk.
+     * Starts a server on an earlier copy of its disk, as if the image of its machine was restored. The image is that of an earlier fault
+     * of this kind, if there was one. If a leader finds out that entries are missing, the server is brought back, with or without this
+     * disk.
      */
     void restoreImage() {
-        restoreImage(fault.any(), 20);
+        world.servers().stream().filter(server -> server.image().isEmpty()).forEach(SimServer::takeImage);
+        SimServer server = fault.any();
+        fault.in(random.between(0, random.oneOf(List.of(300, 2_000)) * MILLI), () -> restoreImage(server, 20));
     }
 
     private void restoreImage(SimServer server, int tries) {
-        if (mayForget(server)) {
-            stop(server);
-            server.restoreImage();
-            server.start();
-            readmit(server, 10);
-        } else if (tries > 0) {
+        if (!hasHarmlessImage(server)) {
             server.takeImage();
+        } else if (mayForget(server)) {
+            rollBack(server);
+            readmit(server, 10);
+            return;
+        }
+        if (tries > 0) {
             fault.in(random.between(0, 300 * MILLI), () -> restoreImage(server, tries - 1));
         }
     }
 
+    /** Restarts a server on its image, whatever that has forgotten. */
+    void rollBack(SimServer server) {
+        stop(server);
+        world.othersThan(server.id()).forEach(peer -> world.network().reset(server.id(), peer));
+        server.restoreImage();
+        server.storage().faults(world.faults());
+        if (server.storage().durableConfigurationIndex() < world.configurationIndex()) {
+            world.coverage().count(Situation.OLD_CONFIGURATION_RESTORED);
+        }
+        server.start();
+    }
+
+    /** Returns whether a server has an image on which it cannot elect itself alone. */
+    private boolean hasHarmlessImage(SimServer server) {
+        return server.image()
+                .map(SimStorage::last)
+                .filter(world.committedLog()::contains)
+                .map(last -> world.committedLog().configurationAt(last.index()))
+                .filter(old -> !old.voters().equals(List.of(server.id())))
+                .isPresent();
+    }
+
     /**
-     * Returns whether it is safe to roll a server's disk back to its earlier copy. The others trust the server until a
-     * leader notices the loss. So it must not lose a vote, and all others must have the entries that it loses.
+     * Returns whether all guarantees hold if a server is rolled back now. The others trust the server until a leader notices the loss.
+     * So all of them must have the entries that it loses, and each election in which it has voted since must be decided. The {@link
+     * RollbackPhase} has no such conditions.
      */
     private boolean mayForget(SimServer server) {
         EntryId last = server.storage().last();
+        HardState promised = server.storage().issuedState();
         return isLossTolerated()
                 && configuration().contains(server.id())
-                && !world.isOnlyInitialVoter(server.id())
                 && last.index() <= world.committed()
                 && configuration().members().stream()
                         .map(member -> world.server(member.id()))
                         .allMatch(other -> other.storage().durableLog().holds(last))
-                && server.image()
-                        .filter(image ->
-                                image.durableState().equals(server.storage().issuedState())
-                                        && image.durableConfigurationIndex() == world.configurationIndex())
-                        .isPresent();
+                && (promised.term() == last.term()
+                        || server.image().orElseThrow().durableState().equals(promised));
     }
 
     private void readmit(SimServer server, int tries) {
@@ -243,14 +273,18 @@ final class MembershipFaults {
         });
     }
 
-    private static void stop(SimServer server) {
+    static void stop(SimServer server) {
         if (server.isRunning()) {
             server.crash();
         }
     }
 
     private void replaceDisk(SimServer server) {
-        server.wipe();
+        if (world.isOnlyInitialVoter(server.id())) {
+            world.wipeToJoin(server);
+        } else {
+            server.wipe();
+        }
         server.start();
         restoreLater(server);
     }
@@ -297,6 +331,10 @@ final class MembershipFaults {
                 .member(server.id())
                 .filter(Member::isBarred)
                 .isPresent();
+        if (!isBarred && !server.hasOtherDiskThan(configuration()) && isAnyoneForeign()) {
+            // This step is late. To bar a sound member now would take a second disk away.
+            return;
+        }
         server.allowBar();
         RepairStep.Kind kind = isBarred ? RepairStep.Kind.READMIT : RepairStep.Kind.BAR;
         var unused = leader.repair(new RepairStep(kind, server.id(), status.configurationIndex(), /* force= */ true))

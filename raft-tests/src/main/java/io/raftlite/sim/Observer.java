@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.Handshake;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Ready;
@@ -68,6 +69,15 @@ interface Observer {
 
     /** Called after each iteration of a server's event loop, with its status before and after. */
     default void onIteration(SimServer server, Status before, Status now) {}
+
+    /** Called before the step in which a transport reports a caller whose committed configuration has another disk for a server. */
+    default void onBar(SimServer server, Handshake caller) {}
+
+    /** Called when an image of a server's disk is taken. */
+    default void onImage(SimServer server) {}
+
+    /** Called before a server's disk is replaced by its last image. */
+    default void onRollback(SimServer server) {}
 
     /** Called when a server's process ends, before its disk loses the pending writes. */
     default void onProcessEnd(SimServer server) {}

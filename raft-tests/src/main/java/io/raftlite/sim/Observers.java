@@ -17,6 +17,10 @@ final class Observers {
         all.add(observer);
     }
 
+    void remove(Observer observer) {
+        all.remove(observer);
+    }
+
     void publish(Consumer<Observer> event) {
         all.forEach(event);
     }

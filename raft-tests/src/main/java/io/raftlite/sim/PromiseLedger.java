@@ -52,6 +52,11 @@ final class PromiseLedger {
         }
     }
 
+    /** Drops the votes that an image may lack. Nothing keeps such a disk from voting again until a leader notices it. */
+    void rolledBack(NodeId member, long termOfImage) {
+        votes.keySet().removeIf(ballot -> ballot.voter.equals(member) && ballot.term >= termOfImage);
+    }
+
     private boolean counts(Message.VoteResponse vote) {
         Configuration ofCandidate = configurations.getOrDefault(vote.envelope().to(), Configuration.EMPTY);
         NodeId voter = vote.envelope().from();

@@ -145,9 +145,18 @@ public final class RandomRun {
             }
         }
         Simulation world = options.apply(builder).build();
+        boolean losesMajority = hasAdmission && admission.happens(0.4);
+        OutdatedChecker outdated = new OutdatedChecker(world);
+        world.observers().add(outdated);
+        Optional<RollbackPhase> rollback = hasAdmission && !losesMajority
+                ? Optional.of(new RollbackPhase(world, new Lots(plan.seed(), "rollback")))
+                : Optional.empty();
         return world.failures().runWithReport(() -> {
+            rollback.ifPresent(RollbackPhase::planImages);
             RegisterWorkload clients = run(world, plan, random, leases, quiesces);
-            if (hasAdmission && admission.happens(0.4)) {
+            rollback.ifPresent(RollbackPhase::run);
+            if (losesMajority) {
+                world.observers().remove(outdated);
                 Simulation fresh = cluster(plan.seed(), size, leases, quiesces)
                         .admission(mode)
                         .otherDisks()

@@ -65,6 +65,7 @@ final class ReplicaProcess implements SimProcess {
                 new Replica.Workers(
                         this::enqueue, this::later, task -> world.eventQueue().in(0, task)),
                 new Replica.Options(LogLimit.NONE, state));
+        server.storage().outdated().ifPresent(replica::markOutdated);
     }
 
     @Override
@@ -179,7 +180,16 @@ final class ReplicaProcess implements SimProcess {
         if (server.wasSuspended()) {
             replica.endLease();
         }
-        action.accept(replica);
+        try {
+            action.accept(replica);
+        } catch (IllegalStateException broken) {
+            if (!server.mayHalt()) {
+                throw broken;
+            }
+            world.coverage().count(Situation.HALT_BETWEEN_HISTORIES);
+            server.crash();
+            return;
+        }
         notifyStep(Observer.StepKind.ACTION);
         do {
             while (!events.isEmpty()) {
@@ -193,6 +203,7 @@ final class ReplicaProcess implements SimProcess {
         } while (!events.isEmpty());
         inIteration = false;
         replica.check();
+        server.storage().storeOutdated(replica.outdated());
         server.recordIteration(replica.status(), replica.halted().isPresent());
         replica.halted().ifPresentOrElse(this::halt, this::finishIteration);
     }

@@ -392,6 +392,13 @@ final class SafetyChecker implements Observer {
     }
 
     @Override
+    public void onRollback(SimServer server) {
+        promises.rolledBack(
+                server.id(),
+                server.image().map(image -> image.durableState().term()).orElse(0L));
+    }
+
+    @Override
     public void onProcessEnd(SimServer server) {
         served.remove(server.id());
     }

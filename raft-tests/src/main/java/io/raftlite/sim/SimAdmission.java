@@ -55,14 +55,19 @@ final class SimAdmission {
         Stream stream = new Stream(from.incarnation(), from.starts(), to.incarnation(), to.starts());
         Handshake sent =
                 open.merge(stream, envelope.handshake().get(), (old, own) -> holds(old, own, message) ? old : own);
+        boolean isCommitted = sent.equals(envelope.handshake().get())
+                && sent.configurationIndex() <= from.status().commitIndex();
         return () -> {
             Status status = to.status();
-            if (Handshake.of(status, to.incarnation(), from.id())
-                    .judge(sent, status.firstIndex(), status.committedConfigurationIndex())
+            Handshake own = Handshake.of(status, to.incarnation(), from.id());
+            if (own.judge(sent, status.firstIndex(), status.committedConfigurationIndex())
                     .allows(message)) {
                 return Optional.of(with(envelope.with(sent), message));
             }
             open.remove(stream, sent);
+            if (isCommitted && own.isCalledWipedBy(sent)) {
+                to.barredBy(sent);
+            }
             return Optional.empty();
         };
     }

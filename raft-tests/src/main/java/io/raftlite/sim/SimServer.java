@@ -3,6 +3,7 @@ package io.raftlite.sim;
 import io.raftlite.Configuration;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.EntryId;
+import io.raftlite.Handshake;
 import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
@@ -38,9 +39,15 @@ public final class SimServer {
     private SimStorage storage;
     private Optional<SimStorage> image = Optional.empty();
 
+    private long imageIncarnation;
     private boolean mayBeBarred;
+    private boolean mayHalt;
+
     /** The last entry of a disk that was replaced by an earlier copy; {@link EntryId#ZERO} if none was. */
     private EntryId forgotten = EntryId.ZERO;
+
+    /** The log that the last rollback has replaced. A leader may still count its acknowledgements. */
+    private Optional<ModelLog> beforeRollback = Optional.empty();
 
     private @Nullable SimProcess process;
     private Status seen;
@@ -170,6 +177,17 @@ public final class SimServer {
                 message.term());
     }
 
+    /** Reports a refused caller whose committed configuration has another disk for this server. */
+    void barredBy(Handshake caller) {
+        perform(
+                process -> {
+                    world.observers().publish(one -> one.onBar(this, caller));
+                    process.committedAt(caller);
+                },
+                () -> id + " refuses " + caller,
+                2);
+    }
+
     /** Reports to the process that its connection to {@code peer} ended, whether or not the peer did. */
     public void disconnected(NodeId peer) {
         perform(
@@ -270,6 +288,15 @@ public final class SimServer {
     /** Records that an operator has asked for the repair of this server. */
     void allowBar() {
         mayBeBarred = true;
+    }
+
+    /** Records whether the message that this server handles is of another history than its log, so that it may halt. */
+    void mayHalt(boolean may) {
+        mayHalt = may;
+    }
+
+    boolean mayHalt() {
+        return mayHalt;
     }
 
     /**
@@ -458,21 +485,25 @@ public final class SimServer {
     /** Copies the disk as it is now, for {@link #restoreImage}; does nothing if the disk cannot be copied. */
     public void takeImage() {
         image = storage.copy();
+        imageIncarnation = incarnation();
+        world.observers().publish(one -> one.onImage(this));
     }
 
     /** Replaces the disk with the copy that {@link #takeImage} has made, while no process is running. */
     public void restoreImage() {
         requireDown();
         world.recordEvent(this, "gets an old copy of its disk");
+        world.observers().publish(one -> one.onRollback(this));
+        beforeRollback = Optional.of(storage.durableLog());
         forgotten = storage.durableLog().last();
         storage = image.orElseThrow(() -> new IllegalStateException("there is no copy of the disk of " + id));
         image = Optional.empty();
         seen = Status.of(id);
     }
 
-    /** Returns the copy of the disk that {@link #restoreImage} would put back. */
+    /** Returns the copy of the disk that {@link #restoreImage} would put back, unless that disk was wiped since. */
     Optional<SimStorage> image() {
-        return image;
+        return imageIncarnation == incarnation() ? image : Optional.empty();
     }
 
     /** Returns whether the disk was replaced by an earlier copy since it was last empty. */
@@ -500,6 +531,9 @@ public final class SimServer {
     boolean heldDurably(EntryId entry, Configuration configuration) {
         if (configuration.member(id).filter(Member::isBarred).isPresent()
                 && lost.values().stream().anyMatch(log -> log.holds(entry))) {
+            return true;
+        }
+        if (beforeRollback.filter(log -> log.holds(entry)).isPresent()) {
             return true;
         }
         return configuration

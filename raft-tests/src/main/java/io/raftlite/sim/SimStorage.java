@@ -4,6 +4,7 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
@@ -40,6 +41,7 @@ public final class SimStorage implements Storage {
     private final ExpectedStorage issued;
     private final ExpectedStorage durable;
     private Optional<SimDatabase> database = Optional.empty();
+    private Optional<Outdated> outdated = Optional.empty();
     private Faults faults = Faults.NONE;
     private @Nullable Listener listener;
     private int syncing;
@@ -76,8 +78,18 @@ public final class SimStorage implements Storage {
             copy.faults(faults);
             snapshots.copyTo(copy.snapshots);
             copy.database = database.map(SimDatabase::copy);
+            copy.outdated = outdated;
             return copy;
         });
+    }
+
+    /** Returns the stored proof that this disk is outdated. */
+    Optional<Outdated> outdated() {
+        return outdated;
+    }
+
+    void storeOutdated(Optional<Outdated> proof) {
+        outdated = proof;
     }
 
     void database(SimDatabase empty) {
@@ -471,6 +483,13 @@ public final class SimStorage implements Storage {
     /** Returns the index of the latest configuration that is durable, in log or snapshot. */
     long durableConfigurationIndex() {
         return durable.configurationIndex(snapshots.durable());
+    }
+
+    /** Returns up to which index a restart would know the log as committed. */
+    long durableCommitIndex() {
+        return Math.max(
+                durable.log().cut().index(),
+                Math.min(durable.commitHint(), durable.log().lastIndex()));
     }
 
     /** Returns the log as the server has it. */

@@ -58,6 +58,9 @@ public final class Simulation {
     /** The nonces of the requests that servers of the other log have sent to those of this one. */
     private final Set<Long> foreignNonces = new HashSet<>();
 
+    /** The founders whose empty disks are started to join. */
+    private final Set<NodeId> rejoining = new HashSet<>();
+
     private Faults faults;
     private int maxRecentKeys;
     private long disks;
@@ -133,7 +136,8 @@ public final class Simulation {
     /** Creates an empty storage, unless a disk was given; each storage has its own random numbers. */
     SimStorage newStorage(NodeId id) {
         Lots random = new Lots(seed, id + " disk " + disks);
-        SimStorage storage = new SimStorage(id, builder.disk(id), eventQueue, random, builder.limits, observers);
+        SimDisk disk = rejoining.contains(id) ? builder.disk.apply(id, Configuration.EMPTY) : builder.disk(id);
+        SimStorage storage = new SimStorage(id, disk, eventQueue, random, builder.limits, observers);
         storage.faults(faults);
         if (machines.isDurable()) {
             storage.database(
@@ -155,7 +159,16 @@ public final class Simulation {
     RaftConfig.Builder config(NodeId id, long incarnation, long start) {
         long own = new Lots(seed, id + " start " + start).next();
         RaftConfig.Builder described = builder.limits.applyTo(id, RaftConfig.builder(id, builder.cluster));
-        return builder.config.apply(described.seed(own).incarnation(incarnation).joined(!builder.initial.contains(id)));
+        return builder.config.apply(described
+                .seed(own)
+                .incarnation(incarnation)
+                .joined(!builder.initial.contains(id) || rejoining.contains(id)));
+    }
+
+    /** Gives a server that is down an empty disk, with which it founds no log. */
+    void wipeToJoin(SimServer server) {
+        rejoining.add(server.id());
+        server.wipe();
     }
 
     /** Adds and starts a server that is not a member yet; that server waits for a leader to contact it. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -101,7 +102,9 @@ class RandomFaultsTest {
         assertThat(totals.snapshots()).isPositive();
         // The rarest situation is reached by two seeds in a thousand, so other seeds may miss it.
         if (first == 1 && System.getProperty("raft.durable") == null && seeds >= ENOUGH_FOR_EVERYTHING) {
-            assertThat(totals.reached()).containsOnlyKeys(Situation.values());
+            // A halt is an excuse that fewer seeds need, and no goal.
+            assertThat(totals.reached().keySet())
+                    .containsAll(EnumSet.complementOf(EnumSet.of(Situation.HALT_BETWEEN_HISTORIES)));
         }
     }
 
