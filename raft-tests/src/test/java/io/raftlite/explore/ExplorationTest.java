@@ -3,6 +3,7 @@ package io.raftlite.explore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.sim.explore.Exploration;
+import io.raftlite.sim.explore.OldDiskScopes;
 import io.raftlite.sim.explore.Scope;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -43,14 +44,16 @@ class ExplorationTest {
     private static void explore(Scope scope) {
         long start = System.nanoTime();
 
-        Exploration.Report report = Exploration.of(scope);
+        OldDiskScopes.Result result = OldDiskScopes.explore(scope);
 
+        Exploration.Report report = result.report();
         double seconds = (System.nanoTime() - start) / 1e9;
         System.out.printf(
-                "%s: %,d states, %,d steps, depth %d%s, %.1f s, %,d states/s%n",
+                "%s: %,d states, %,d steps, %,d excused, depth %d%s, %.1f s, %,d states/s%n",
                 report.scope(),
                 report.states(),
                 report.steps(),
+                result.excused(),
                 report.depth(),
                 report.complete() ? " (all there are)" : "",
                 seconds,

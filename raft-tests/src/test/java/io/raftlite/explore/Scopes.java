@@ -15,6 +15,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.ConfigurationChange.Remove;
 import io.raftlite.NodeId;
 import io.raftlite.sim.explore.Exploration;
+import io.raftlite.sim.explore.OldDiskScopes;
 import io.raftlite.sim.explore.Scope;
 import java.util.List;
 
@@ -41,7 +42,13 @@ public final class Scopes {
                 election().depth(10),
                 newLeader().depth(12),
                 batchedEvents().depth(10),
-                read().depth(13));
+                read().depth(13),
+                OldDiskScopes.replaced().depth(7),
+                OldDiskScopes.barred().depth(6),
+                OldDiskScopes.addedAgain().depth(9),
+                OldDiskScopes.lostBar().depth(12),
+                OldDiskScopes.repair().depth(12),
+                OldDiskScopes.founder().depth(8));
     }
 
     /** Returns the scopes that {@code -Pfull} explores. */
@@ -59,7 +66,13 @@ public final class Scopes {
                 election().depth(10),
                 newLeader().depth(13),
                 batchedEvents().depth(10),
-                read().depth(15));
+                read().depth(15),
+                OldDiskScopes.replaced().depth(8),
+                OldDiskScopes.barred().depth(8),
+                OldDiskScopes.addedAgain().depth(13),
+                OldDiskScopes.lostBar().depth(16),
+                OldDiskScopes.repair().depth(16),
+                OldDiskScopes.founder().depth(11));
     }
 
     /** Returns the deepest scopes, each with a depth that fits a heap of 6 GiB; together they take minutes. */

@@ -13,6 +13,7 @@ final class Mutants {
                         ElectionMutants.all(),
                         LogMutants.all(),
                         MembershipMutants.all(),
+                        OldCopyMutants.all(),
                         ReadMutants.all(),
                         QuiescenceMutants.all(),
                         TimerMutants.all(),

@@ -1,9 +1,12 @@
 package io.raftlite.sim.explore;
 
+import io.raftlite.ConfigurationChange;
+import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import io.raftlite.Raft;
 import io.raftlite.Ready;
+import io.raftlite.RepairStep;
 import io.raftlite.Transport;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +31,7 @@ final class ActionExecutor implements Transport {
     private NodeId self = NodeId.NONE;
     private DiskState disk;
     private boolean truncated;
+    private long excused;
 
     ActionExecutor(Scope scope, MessageTable messageTable) {
         this.scope = scope;
@@ -49,6 +53,7 @@ final class ActionExecutor implements Transport {
         ServerState.ManualClock clock = new ServerState.ManualClock(0);
         Raft core =
                 new Raft(scope.config(position, run), found.recovered(scope.bootstrapSnapshot(position)), this, clock);
+        found.outdated().ifPresent(core::markOutdated);
         drain(core);
         return intern(ServerState.of(scope.server(position), run, core, clock, disk));
     }
@@ -72,22 +77,39 @@ final class ActionExecutor implements Transport {
         return truncated;
     }
 
+    /** Returns how many actions have reached the limit of a rollback. Their states are not explored. */
+    long excused() {
+        return excused;
+    }
+
     @Override
     public void send(Message message) {
         StepChecker.sent(self, disk, message);
         sent.add(message);
     }
 
-    /** Returns the state after an action; empty if the only change is that a message is no longer in flight. */
+    /** Returns the state after an action; empty if the only change is that a message is no longer in flight, or if it is {@link #excused}. */
     Optional<GlobalState> execute(GlobalState state, Action action) {
         ServerState before = state.nodes().get(action.server());
         HistoryVariables history = state.history().copy();
         ServerState after;
-        if (action.kind() == ActionKind.CRASH) {
+        if (action.isRollback()) {
+            after = start(
+                    action.server(), before.run() + 1, history.copies().images().get(action.image()));
+            history.copies(history.copies().rolledBack(before));
+        } else if (action.kind() == ActionKind.CRASH) {
+            history.copies(history.copies().crashed(before));
             after = start(action.server(), before.run() + 1, before.disk().crash(action.argument()));
         } else {
             after = act(state, before, action, history);
-            if (after.hash() == before.hash() && sent.isEmpty() && results.isEmpty()) {
+            if (OldDiskChecker.isExcused(state, before, after.status())) {
+                excused++;
+                return Optional.empty();
+            }
+            check(state, action, after, history);
+            boolean hasNoProof =
+                    history.copies().needed().equals(state.history().copies().needed());
+            if (after.hash() == before.hash() && sent.isEmpty() && results.isEmpty() && hasNoProof) {
                 return Optional.empty();
             }
         }
@@ -104,7 +126,7 @@ final class ActionExecutor implements Transport {
         return Optional.of(new GlobalState(
                 nodes,
                 state.messages(delivered, added),
-                state.budget().after(action.kind()),
+                action.isRollback() ? state.budget() : state.budget().after(action.kind()),
                 history,
                 askedFor ? 0 : state.symmetricWithout(action.server())));
     }
@@ -117,36 +139,43 @@ final class ActionExecutor implements Transport {
         perform(core, clock, state, action, history);
         drain(core);
         core.check();
+        return intern(ServerState.of(before.id(), before.run(), core, clock, disk));
+    }
+
+    private void check(GlobalState state, Action action, ServerState after, HistoryVariables history) {
+        ServerState before = state.nodes().get(action.server());
         if (disk.written() != before.disk().written()) {
             StepChecker.wrote(state.nodes(), before, disk);
         }
-        ServerState after = intern(ServerState.of(before.id(), before.run(), core, clock, disk));
         StepChecker.observe(state, before, disk, after.status(), history);
         if (action.kind() == ActionKind.HEARTBEAT) {
             StepChecker.ticked(before.status(), after.status());
         }
-        StepChecker.matchIndexes(disk, after.status(), state.nodes());
+        StepChecker.matchIndexes(disk, after.status(), state);
         if (action.kind() == ActionKind.DELIVER) {
             Message message = messageTable.message(action.argument());
             StepChecker.received(message, before.status(), after.status());
             if (message instanceof Message.VoteRequest request) {
                 StepChecker.voted(request, disk, before.status(), after.status(), sent);
             }
+            if (scope.oldDisk().isPresent()) {
+                OldDiskChecker.received(message, before.status(), after.status(), sent, history);
+            }
         }
+        OldDiskChecker.stepped(before.status(), after.status(), history);
         long applied = before.status().appliedIndex();
         for (Ready.Apply range : applies) {
             StepChecker.applied(range, applied, disk, history);
             applied = range.last();
         }
         results.forEach(result -> StepChecker.completed(result, history));
-        return after;
     }
 
     private void perform(
             Raft core, ServerState.ManualClock clock, GlobalState state, Action action, HistoryVariables history) {
         ActionKind kind = action.kind();
         long request = RequestNumbers.number(
-                kind, scope.budget().left(kind) - state.budget().left(kind));
+                kind, Math.max(0, scope.budget().left(kind) - state.budget().left(kind)));
         switch (kind) {
             case DELIVER, DUPLICATE -> core.receive(messageTable.message(action.argument()));
             case PERSIST -> persist(core, action.argument());
@@ -173,13 +202,30 @@ final class ActionExecutor implements Transport {
             }
             case CHANGE -> {
                 history.recordRequest(request);
-                core.change(request, scope.change().orElseThrow());
+                change(core, request, action.argument());
             }
             case TRANSFER -> {
                 history.recordRequest(request);
                 core.transferLeadership(request, scope.server(action.argument()));
             }
             case CRASH -> throw new IllegalStateException("a crash is done to a disk");
+        }
+    }
+
+    private void change(Raft core, long request, int eventOfPast) {
+        OldDisk old = scope.oldDisk().orElse(null);
+        if (old == null || (eventOfPast == 0 && scope.change().isPresent())) {
+            core.change(request, scope.change().orElseThrow());
+        } else if (eventOfPast > 0 && old.past().get(eventOfPast - 1) instanceof OldDisk.Change change) {
+            core.change(request, ConfigurationChange.of(change.step()));
+        } else {
+            boolean isBarred = core.status()
+                    .configuration()
+                    .member(old.server())
+                    .filter(Member::isBarred)
+                    .isPresent();
+            RepairStep.Kind kind = isBarred ? RepairStep.Kind.READMIT : RepairStep.Kind.BAR;
+            core.repair(request, new RepairStep(kind, old.server(), 0, /* force= */ true));
         }
     }
 
@@ -219,5 +265,6 @@ final class ActionExecutor implements Transport {
             results.addAll(ready.results());
             more = ready.apply().isPresent();
         }
+        disk = disk.with(core.outdated());
     }
 }

@@ -44,6 +44,9 @@ final class Counterexample {
 
     private String describe(Action action) {
         String server = scope.server(action.server()).value();
+        if (action.isRollback()) {
+            return server + " starts on an old image of its disk";
+        }
         return switch (action.kind()) {
             case DELIVER -> describe(messageTable.message(action.argument()));
             case DUPLICATE -> describe(messageTable.message(action.argument())) + " (and may come again)";
@@ -56,7 +59,12 @@ final class Counterexample {
             case HEARTBEAT -> server + " is due to send heartbeats";
             case PROPOSE -> "a client proposes a command to " + server;
             case READ -> "a client reads from " + server;
-            case CHANGE -> server + " is asked to change the members";
+            case CHANGE ->
+                server
+                        + scope.oldDisk()
+                                .filter(old -> scope.change().isEmpty())
+                                .map(old -> " is asked for the next step of the repair of " + old.server())
+                                .orElse(" is asked to change the members");
             case TRANSFER -> server + " is asked to hand over to " + scope.server(action.argument());
         };
     }

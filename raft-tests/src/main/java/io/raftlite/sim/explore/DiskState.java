@@ -4,11 +4,13 @@ import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.HardState;
+import io.raftlite.Outdated;
 import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The immutable state of one explored server's disk: its durable and its unfinished writes. After a crash, the durable
@@ -19,14 +21,25 @@ import java.util.List;
  * @param durable the durable log
  * @param pending the unfinished writes, in order
  * @param written the log after all of them
+ * @param outdated the proof that this disk is outdated, which is durable at once
  */
 record DiskState(
-        HardState hardState, long commitHint, List<Entry> durable, List<Ready.Persist> pending, List<Entry> written) {
+        HardState hardState,
+        long commitHint,
+        List<Entry> durable,
+        List<Ready.Persist> pending,
+        List<Entry> written,
+        Optional<Outdated> outdated) {
 
     static DiskState of(HardState hardState, List<Entry> log) {
-        return new DiskState(hardState, 0, log, List.of(), log);
+        return new DiskState(hardState, 0, log, List.of(), log, Optional.empty());
     }
 
+    DiskState with(Optional<Outdated> proof) {
+        return proof.equals(outdated) ? this : new DiskState(hardState, commitHint, durable, pending, written, proof);
+    }
+
+    /** Leaves out the proof, which the hash of the core has. */
     long hash() {
         long hash = Hash.with(Hash.of(hardState.votedFor()), hardState.term());
         hash = Hash.with(Hash.with(hash, commitHint), Hash.of(durable));
@@ -55,7 +68,7 @@ record DiskState(
                 persist);
         List<Ready.Persist> more = new ArrayList<>(pending);
         more.add(persist);
-        return new DiskState(hardState, commitHint, durable, more, changed(written, persist));
+        return new DiskState(hardState, commitHint, durable, more, changed(written, persist), outdated);
     }
 
     /** Makes the oldest {@code count} writes durable. */
@@ -66,13 +79,13 @@ record DiskState(
         }
         Ready.Persist last = pending.get(count - 1);
         List<Ready.Persist> later = List.copyOf(pending.subList(count, pending.size()));
-        return new DiskState(last.hardState(), last.commitHint(), log, later, written);
+        return new DiskState(last.hardState(), last.commitHint(), log, later, written, outdated);
     }
 
     /** Returns the disk after a crash in which the oldest {@code survivors} of the unfinished writes survive. */
     DiskState crash(int survivors) {
         DiskState kept = survivors == 0 ? this : persist(survivors);
-        return new DiskState(kept.hardState, kept.commitHint, kept.durable, List.of(), kept.durable);
+        return new DiskState(kept.hardState, kept.commitHint, kept.durable, List.of(), kept.durable, outdated);
     }
 
     private static List<Entry> changed(List<Entry> log, Ready.Persist persist) {

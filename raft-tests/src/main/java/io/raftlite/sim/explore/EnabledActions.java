@@ -25,6 +25,11 @@ final class EnabledActions {
                 addFor(position, state);
             }
         }
+        scope.oldDisk().filter(OldDisk::rollsBack).ifPresent(old -> {
+            for (int image = 0; image < state.history().copies().images().size(); image++) {
+                choices.add(Action.rollback(scope.position(old.server()), image));
+            }
+        });
         int[] messages = state.messages();
         for (int i = 0; i < messages.length; i++) {
             int to = scope.position(messageTable.message(messages[i]).envelope().to());

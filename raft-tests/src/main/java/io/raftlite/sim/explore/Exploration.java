@@ -56,7 +56,7 @@ public final class Exploration {
     private long truncations;
     private long ahead;
 
-    private Exploration(Scope scope) {
+    Exploration(Scope scope) {
         this.scope = scope;
         this.executor = new ActionExecutor(scope, messageTable);
         this.enabledActions = new EnabledActions(scope, messageTable);
@@ -71,7 +71,12 @@ public final class Exploration {
         return new Exploration(scope).run();
     }
 
-    private Report run() {
+    /** See {@link ActionExecutor#excused}. */
+    long excused() {
+        return executor.excused();
+    }
+
+    Report run() {
         GlobalState first = first();
         visited.add(first.fingerprint(), 0, 0);
         next.add(new Reached(first, 0));
@@ -132,34 +137,8 @@ public final class Exploration {
         return "in the scope \"" + scope.name() + "\", after " + visited.size() + " states, ";
     }
 
-    /**
-     * Returns the first state: all servers have just started, or A was elected and all messages and writes are
-     * complete.
-     */
     private GlobalState begin() {
-        GlobalState initial = executor.initialState();
-        if (!scope.isAfterElection()) {
-            return initial;
-        }
-        ActionBudget enough = ActionBudget.NONE.with(ActionKind.TIMEOUT, 1).with(ActionKind.HEARTBEAT, 1);
-        GlobalState state = runUntilIdle(take(initial.with(enough, 0), Action.of(ActionKind.TIMEOUT, 0)));
-        state = runUntilIdle(take(state, Action.of(ActionKind.HEARTBEAT, 0)));
-        return state.with(scope.budget(), initial.symmetricWithout(0));
-    }
-
-    private GlobalState runUntilIdle(GlobalState begun) {
-        GlobalState state = begun;
-        Optional<Action> open = enabledActions.unbounded(state);
-        while (open.isPresent()) {
-            state = take(state, open.get());
-            open = enabledActions.unbounded(state);
-        }
-        return state;
-    }
-
-    /** Executes an action, also one whose message changes nothing. */
-    private GlobalState take(GlobalState state, Action action) {
-        return executor.execute(state, action).orElseGet(() -> state.without(action.argument()));
+        return new Prelude(scope, executor, enabledActions).run();
     }
 
     private String failureMessage(int number, Action last, String guarantee) {

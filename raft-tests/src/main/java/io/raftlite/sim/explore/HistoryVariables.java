@@ -24,6 +24,7 @@ final class HistoryVariables {
     private long requested;
     private long completed;
     private long refused;
+    private CopyHistory copies = CopyHistory.NONE;
 
     HistoryVariables() {
         this.committed = new ArrayList<>();
@@ -38,6 +39,7 @@ final class HistoryVariables {
         this.requested = other.requested;
         this.completed = other.completed;
         this.refused = other.refused;
+        this.copies = other.copies;
     }
 
     HistoryVariables copy() {
@@ -56,7 +58,30 @@ final class HistoryVariables {
         for (int i = 0; i < MAX_REQUESTS; i += Long.BYTES) {
             hash = Hash.with(hash, packed(readIndexes, i));
         }
-        return hash;
+        return Hash.with(hash, copies.hash());
+    }
+
+    CopyHistory copies() {
+        return copies;
+    }
+
+    void copies(CopyHistory next) {
+        copies = next;
+    }
+
+    /** Frees the numbers of all requests, none of which may be open. */
+    void forgetRequests() {
+        requested = 0;
+        completed = 0;
+    }
+
+    /** Returns the index of the latest committed configuration. */
+    long configurationIndex() {
+        long index = lastIndex();
+        while (index > 0 && entry(index).type() != Entry.Type.CONFIGURATION) {
+            index--;
+        }
+        return index;
     }
 
     private static long packed(byte[] bytes, int from) {

@@ -45,6 +45,7 @@ public final class Scope {
     private final Optional<ConfigurationChange> change;
     private final boolean elected;
     private final int depth;
+    private final Optional<OldDisk> oldDisk;
 
     private Scope(
             String name,
@@ -52,13 +53,15 @@ public final class Scope {
             ActionBudget budget,
             Optional<ConfigurationChange> change,
             boolean elected,
-            int depth) {
+            int depth,
+            Optional<OldDisk> oldDisk) {
         this.name = name;
         this.starts = List.copyOf(starts);
         this.budget = budget;
         this.change = change;
         this.elected = elected;
         this.depth = depth;
+        this.oldDisk = oldDisk;
     }
 
     /** Returns a scope of new servers, with only messages and writes. */
@@ -71,7 +74,7 @@ public final class Scope {
         for (int i = 0; i < servers; i++) {
             starts.add(new Start(id(i), true, HardState.INITIAL, List.of()));
         }
-        return new Scope(name, starts, ActionBudget.NONE, Optional.empty(), false, Integer.MAX_VALUE);
+        return new Scope(name, starts, ActionBudget.NONE, Optional.empty(), false, Integer.MAX_VALUE, Optional.empty());
     }
 
     private static NodeId id(int position) {
@@ -80,7 +83,7 @@ public final class Scope {
 
     /** Returns a copy in which an action may happen up to {@code times} times, at most 15. */
     public Scope upTo(int times, ActionKind kind) {
-        return new Scope(name, starts, budget.with(kind, times), change, elected, depth);
+        return new Scope(name, starts, budget.with(kind, times), change, elected, depth, oldDisk);
     }
 
     /** Returns a copy in which a server has an initial term, without a vote, and a log with entries of these terms. */
@@ -95,29 +98,38 @@ public final class Scope {
         changed.replaceAll(start -> start.id.value().equals(id)
                 ? new Start(start.id, start.isMember, new HardState(term, NodeId.NONE), log)
                 : start);
-        return new Scope(name, changed, budget, change, elected, depth);
+        return new Scope(name, changed, budget, change, elected, depth, oldDisk);
     }
 
     /** Returns a copy with one more server, which is not a member yet. */
     public Scope withOutsider() {
         List<Start> more = new ArrayList<>(starts);
         more.add(new Start(id(starts.size()), false, HardState.INITIAL, List.of()));
-        return new Scope(name, more, budget, change, elected, depth);
+        return new Scope(name, more, budget, change, elected, depth, oldDisk);
     }
 
     /** Returns a copy in which an operator may request this change of members. */
     public Scope change(ConfigurationChange wanted) {
-        return new Scope(name, starts, budget, Optional.of(wanted), elected, depth);
+        return new Scope(name, starts, budget, Optional.of(wanted), elected, depth, oldDisk);
     }
 
     /** Returns a copy that starts after A was elected, and all servers know that its first entry is committed. */
     public Scope afterElection() {
-        return new Scope(name, starts, budget, change, true, depth);
+        return new Scope(name, starts, budget, change, true, depth, oldDisk);
     }
 
     /** Returns a copy that ends after {@code actions} actions. */
     public Scope depth(int actions) {
-        return new Scope(name, starts, budget, change, elected, actions);
+        return new Scope(name, starts, budget, change, elected, actions, oldDisk);
+    }
+
+    /** Returns a copy that starts after A's election and the past of an old disk. */
+    Scope with(OldDisk old) {
+        return new Scope(name, starts, budget, change, true, depth, Optional.of(old));
+    }
+
+    Optional<OldDisk> oldDisk() {
+        return oldDisk;
     }
 
     /** Returns the name of this scope. */
@@ -164,7 +176,7 @@ public final class Scope {
                         .distinct()
                         .count()
                 == 1;
-        return alike ? (1 << starts.size()) - 1 : 0;
+        return alike && oldDisk.isEmpty() ? (1 << starts.size()) - 1 : 0;
     }
 
     /**

@@ -161,24 +161,29 @@ final class StepChecker {
         }
     }
 
-    private static boolean hasVoted(Status server, Message.VoteRequest request) {
+    static boolean hasVoted(Status server, Message.VoteRequest request) {
         return server.votedFor().equals(request.envelope().from()) && server.term() == request.term();
     }
 
     /** Checks that entries that a leader counts as stored by a peer are durable there. */
-    static void matchIndexes(DiskState disk, Status leader, List<ServerState> nodes) {
+    static void matchIndexes(DiskState disk, Status leader, GlobalState state) {
         for (Status.Peer peer : leader.peers()) {
-            for (ServerState node : nodes) {
+            for (ServerState node : state.nodes()) {
                 if (node.id().equals(peer.id()) && peer.matchIndex() > 0) {
                     EntryId match =
                             disk.written().get((int) peer.matchIndex() - 1).id();
                     require(
-                            DiskState.holds(node.disk().durable(), match),
+                            DiskState.holds(node.disk().durable(), match)
+                                    || hadBeforeRollback(state, node, lost -> DiskState.holds(lost.durable(), match)),
                             "what a leader counts at a peer, the peer holds durably",
                             peer);
                 }
             }
         }
+    }
+
+    private static boolean hadBeforeRollback(GlobalState state, ServerState node, Predicate<DiskState> test) {
+        return state.history().copies().lostDisk(node.id()).filter(test).isPresent();
     }
 
     /** Checks election safety and leader completeness for a new leader. */
@@ -253,7 +258,8 @@ final class StepChecker {
             GlobalState state, ServerState self, DiskState own, List<NodeId> half, Predicate<DiskState> test) {
         long held = state.nodes().stream()
                 .filter(node -> half.contains(node.id()))
-                .filter(node -> test.test(node.id().equals(self.id()) ? own : node.disk()))
+                .filter(node -> test.test(node.id().equals(self.id()) ? own : node.disk())
+                        || hadBeforeRollback(state, node, test))
                 .count();
         return held * 2 > half.size();
     }

@@ -1,0 +1,4 @@
+@NullMarked
+package io.raftlite.sim.explore;
+
+import org.jspecify.annotations.NullMarked;
