@@ -95,8 +95,8 @@ final class LifecycleMutants {
                 of(
                         "a removed node keeps its deleted groups",
                         "node/cluster/CatalogProbe.java",
-                        ".filter(report -> showsRemoval(report, own) || applied",
-                        ".filter(report -> !showsRemoval(report, own) && applied",
+                        ".flatMap(report -> list(",
+                        ".filter(report -> !showsRemoval(report, own)).flatMap(report -> list(",
                         "a deleted group stays deleted"),
                 of(
                         "a deleted copy is destroyed at once",
