@@ -129,7 +129,7 @@ final class CatalogChecker {
 
     /** Checks a state that a node has applied. */
     void applied(GroupCopy copy, Catalog.State state) {
-        if (!copy.isCurrent() && copy.logId == copy.group.firstLog()) {
+        if (copy.isInFork || (!copy.isCurrent() && copy.logId == copy.group.firstLog())) {
             return;
         }
         Log log = log(copy.logId);
@@ -167,6 +167,7 @@ final class CatalogChecker {
                 run.note(
                         () -> "the catalog moves " + group + ": " + entry.move().get());
                 old.get().move().ifPresent(canceled -> checker.voters().canceled(group, NodeId.of(canceled.to())));
+                checker.voters().moves(group, NodeId.of(entry.move().get().to()));
                 checker.require(isReplayed || isWanted("POST", group), group, "a late move hits a later group", group);
             }
             group.isFounded |= entry.isFounded();

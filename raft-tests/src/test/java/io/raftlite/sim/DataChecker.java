@@ -59,6 +59,9 @@ final class DataChecker {
                 !inherited.contains(step.number()) || !has(step.before(), step.number()),
                 "a log from a backup applies a write of that backup again: " + step);
         GroupCopy copy = host.copy(group.name);
+        if (copy != null && copy.isInFork) {
+            return;
+        }
         List<Application> earlier = applications.computeIfAbsent(step.number(), none -> new ArrayList<>());
         boolean isOwn = copy != null && copy.group == group;
         LogHistory log = group.log(isOwn ? copy.latestLogId() : group.firstLog());
@@ -117,6 +120,11 @@ final class DataChecker {
                     step.after().timeMillis() < log.lost.after().timeMillis());
         }
         requireUnbroken(group, log);
+    }
+
+    /** Returns whether a copy outside of a fork has applied a write. */
+    boolean isApplied(long number) {
+        return applications.containsKey(number);
     }
 
     void foundedFrom(GroupHistory group, Summary backup) {

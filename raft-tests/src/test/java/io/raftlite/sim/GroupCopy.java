@@ -70,6 +70,12 @@ final class GroupCopy {
     /** Whether the others have committed the first step of its repair, and it has had no vote since. */
     boolean isBarred;
 
+    /** Whether a rollback has brought it back, and it has not caught up since. */
+    boolean isOld;
+
+    /** Whether it has led or followed an old configuration; see {@link OldCopyChecker}. */
+    boolean isInFork;
+
     /** When it has last started. */
     long runsSinceNanos;
 
@@ -100,6 +106,16 @@ final class GroupCopy {
     void mayForget(long nowNanos) {
         mayHaveForgotten = true;
         harmedNanos = nowNanos;
+    }
+
+    /** Forgets what its directory has had, until it runs again. */
+    void rollBack() {
+        forgottenIndex = Math.max(forgottenIndex, status.durableIndex());
+        status = Status.of(id());
+        state = State.KEPT;
+        committedIndex = 0;
+        isDamaged = false;
+        isOld = true;
     }
 
     boolean isKept() {

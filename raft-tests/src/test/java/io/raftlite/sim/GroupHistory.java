@@ -171,6 +171,7 @@ final class GroupHistory {
                     || (status.configuration().isJoint() && committed.isVoter(copy.id()));
             if (copy.isKept()
                     && isOfFirstLog(copy)
+                    && !copy.isInFork
                     && isLatest
                     && status.configuration().recoveries() == committed.recoveries()) {
                 configurations.add(status.configuration());

@@ -38,6 +38,7 @@ final class LifecycleChecker {
     private final DataChecker data;
     private final RecoveryChecker recoveries;
     private final FoundingChecker founders;
+    private final OldCopyChecker oldCopies;
     private final VoterChecker voters = new VoterChecker(this);
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
 
@@ -62,6 +63,7 @@ final class LifecycleChecker {
         this.data = new DataChecker(run, this);
         this.recoveries = new RecoveryChecker(run, this);
         this.founders = new FoundingChecker(run, this);
+        this.oldCopies = new OldCopyChecker(run, this);
     }
 
     RecoveryChecker recoveries() {
@@ -70,6 +72,10 @@ final class LifecycleChecker {
 
     FoundingChecker founders() {
         return founders;
+    }
+
+    OldCopyChecker oldCopies() {
+        return oldCopies;
     }
 
     VoterChecker voters() {
@@ -202,6 +208,11 @@ final class LifecycleChecker {
         Status before = copy.status;
         GroupHistory group = copy.group;
         Configuration configuration = status.configuration();
+        oldCopies.stepped(copy, status);
+        if (copy.isInFork) {
+            copy.status = status;
+            return;
+        }
         followOldCopy(copy, status);
         if (copy.isDamaged) {
             require(
@@ -243,6 +254,7 @@ final class LifecycleChecker {
             boolean grows =
                     configuration.members().size() > group.committed.members().size();
             committed(group, status);
+            run.rollbacks().committed(copy);
             if (grows && status.isLeader()) {
                 run.nemesis().aimAt(copy);
             }
@@ -251,7 +263,7 @@ final class LifecycleChecker {
             run.note(() -> copy + " leads in term " + status.term() + " with " + status.lastIndex() + " entries");
             run.count(LifecycleSituation.ELECTION, true);
             group.hasUnnoticedOldCopy |=
-                    group.copies.stream().anyMatch(other -> other.isKept() && other.forgottenIndex > 0);
+                    group.copies.stream().anyMatch(other -> other.isKept() && !other.isOld && other.forgottenIndex > 0);
             founders.elected(copy, before);
             run.elected(copy);
         }
@@ -332,6 +344,24 @@ final class LifecycleChecker {
         }
         group.mayHaveSecondLog |= copy.isFounder && !(group.isRunTime && group.isFounded);
         copy.state = GroupCopy.State.WIPED;
+    }
+
+    /** Records that a machine has the copies of an image, and has lost all later ones. */
+    void rolledBack(LifecycleHost host) {
+        for (GroupCopy copy : List.copyOf(host.copies())) {
+            if (!isInPlace(copy)) {
+                host.remove(copy);
+                wiped(copy);
+            }
+        }
+        for (GroupHistory group : groups.values()) {
+            for (GroupCopy copy : group.copies) {
+                if (copy.host == host && isInPlace(copy)) {
+                    oldCopies.rolledBack(copy);
+                    host.add(copy);
+                }
+            }
+        }
     }
 
     /** Checks a copy that its node has deleted. */
@@ -423,6 +453,7 @@ final class LifecycleChecker {
     /** Called once a second. */
     void tick() {
         founders.tick();
+        oldCopies.tick();
         for (LifecycleHost host : run.hosts()) {
             for (GroupCopy copy : List.copyOf(host.copies())) {
                 if (copy.isKept() && !copy.runs() && !isInPlace(copy)) {
@@ -438,7 +469,7 @@ final class LifecycleChecker {
     }
 
     /** Returns whether a node can ask a member that it knows, and that has the latest catalog. */
-    private boolean reachesMember(LifecycleHost host) {
+    boolean reachesMember(LifecycleHost host) {
         GroupCopy own = host.copy(Catalog.NAME);
         if (own == null || !own.runs() || !host.isAwake() || run.nemesis().isNetworkSlow()) {
             return false;
@@ -471,7 +502,12 @@ final class LifecycleChecker {
         boolean hasSuccessor = hasSuccessor(copy);
         boolean isDeleteDone = group.isDeleteDone;
         boolean mayNotKnow = mayNotKnowOfDelete(copy);
+        Runnable ofFork = oldCopies.serves(copy);
         return applied -> {
+            if (copy.isInFork && !data.isApplied(number)) {
+                ofFork.run();
+                return;
+            }
             if (mayNotKnow && (isDeleteDone || hasSuccessor)) {
                 run.excuse(LifecycleExcuse.REMOVED_NODE_OUT_OF_REACH, true);
             } else {

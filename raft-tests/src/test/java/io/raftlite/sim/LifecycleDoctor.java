@@ -297,7 +297,7 @@ final class LifecycleDoctor {
     }
 
     /** Returns the names of the run-time groups that a node has, although the catalog does not list them there. */
-    private List<String> unlisted(NodeId node) {
+    List<String> unlisted(NodeId node) {
         return run.host(node).copies().stream()
                 .filter(copy -> copy.group.isRunTime)
                 .filter(copy -> checker.catalogs()
@@ -360,7 +360,7 @@ final class LifecycleDoctor {
         }
         for (Member member : group.committed.members()) {
             GroupCopy copy = group.copyAt(member.id()).filter(GroupCopy::runs).orElse(null);
-            if (copy == null || isDead(group, member)) {
+            if (copy == null || copy.isInFork || isDead(group, member)) {
                 return "a member does not run: " + group + " at " + member.id() + " "
                         + run.host(member.id()).refusal();
             }

@@ -93,6 +93,8 @@ class LifecycleFaultsTest {
                     .containsAll(names("operation ", LifecycleRecovery.Operation.values()))
                     .containsAll(names("operation ", LifecyclePlacement.Operation.values()))
                     .containsAll(names("harm ", LifecycleRepairs.Harm.values()))
+                    .containsAll(names("image before ", LifecycleRollbacks.Change.values()))
+                    .containsAll(names("proof ", OldCopyChecker.Proof.values()))
                     .containsAll(names(
                             "flip in ",
                             List.of("identity", "group", "wal", "snapshot").toArray()))

@@ -220,13 +220,19 @@ final class LifecycleHost implements SimMachine {
 
     /**
      * Returns whether this node may find that its data is not that of its cluster. It has founded a log alone or from a backup on a
-     * replaced disk, or a received database is all that it has of the first log.
+     * replaced disk, its image is from before it knew the id of that log, or a received database is all that it has of the first log.
      */
     private boolean mayHaveSecondLog() {
         boolean foundsAlone = run.initialBackup().isPresent()
                 || ownBackup.isPresent()
                 || copies.values().stream().anyMatch(copy -> copy.isFounder && copy.group.founders.size() == 1);
+        boolean lacksLogId = copies.values().stream()
+                .anyMatch(copy -> copy.isOld
+                        && copy.isFounder
+                        && copy.group.founders.size() == 1
+                        && copy.status.logId() != copy.group.firstLog());
         return (contact == null && foundsAlone && hasReplacedDisk())
+                || lacksLogId
                 || (run.settings().hasDatabases()
                         && copies.values().stream().anyMatch(copy -> copy.group.logs.size() > 1));
     }
@@ -403,15 +409,22 @@ final class LifecycleHost implements SimMachine {
         }
     }
 
-    /** Ends the process, and starts it on an earlier image of its disk. */
-    void rollBack(MemoryVolume image) {
+    MachineImage image(long seed) {
+        return new MachineImage(this, now(), volume.copy(seed, file -> {}), contact);
+    }
+
+    /** Ends the process, and starts it on an earlier image of its machine. */
+    void rollBack(MachineImage image) {
         end(true);
-        note(() -> "gets an old copy of its disk");
+        note(() -> "is rolled back to its image from " + image.nanos() / FaultContext.MILLI + " ms");
         run.checker().requireTrash(this);
-        volume = image.copy(random.next(), this::syncing);
+        volume = image.volume().copy(random.next(), this::syncing);
+        contact = image.contact();
+        isHeld = false;
         // The simulator itself has destroyed the copies that are newer than the image.
         trash.removeIf(copy -> !run.checker().isOnDisk(copy));
-        copies.values().forEach(copy -> copy.mayForget(now()));
+        run.checker().rolledBack(this);
+        trash.removeIf(GroupCopy::isKept);
         startIn(random.between(0, 2 * SECOND));
     }
 

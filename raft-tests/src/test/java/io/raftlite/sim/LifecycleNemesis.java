@@ -262,7 +262,7 @@ final class LifecycleNemesis {
         }
     }
 
-    private void partition(List<LifecycleHost> apart, long nanos) {
+    void partition(List<LifecycleHost> apart, long nanos) {
         run.note(() -> apart.stream().map(LifecycleHost::id).toList() + " are cut off");
         for (LifecycleHost inside : apart) {
             for (LifecycleHost outside : run.hosts()) {

@@ -114,6 +114,7 @@ final class LifecycleRecovery {
         survivors.retainAll(healthyNodes());
         if (!survivors.isEmpty()) {
             isRecovering = true;
+            run.rollbacks().forgetImages();
             loseOthers();
             if (operation == Operation.RECOVER) {
                 if (random.happens(0.6)) {

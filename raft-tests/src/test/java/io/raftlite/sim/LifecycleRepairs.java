@@ -5,6 +5,7 @@ import static io.raftlite.sim.LifecycleSettings.SECOND;
 import io.raftlite.Configuration;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
+import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.storage.MemoryVolume;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +39,11 @@ final class LifecycleRepairs {
     private static final Pattern REFUSED_DIRECTORY =
             Pattern.compile("data directory (/data[^: ]*)|(/data/groups/[^/ ]+)");
     private static final Pattern DIRECTORY_IN_HINT = Pattern.compile("groups/\\S+");
+
+    private static final Pattern COMMAND =
+            Pattern.compile("(?:members repair|groups prune (?<group>\\w+)) (?<node>[A-F])\\b");
+    private static final Pattern GIVING_UP = Pattern.compile(
+            "(?:recover --lost|members replace|members remove|stop it, move .* members repair) ([A-F](?:,[A-F])*)\\b");
 
     private final LifecycleRun run;
     private final LifecycleChecker checker;
@@ -99,27 +106,42 @@ final class LifecycleRepairs {
 
     /** Runs the disasters of this seed on a cluster at rest. Blocks. */
     void execute(LifecycleDoctor doctor) {
-        if (!isUsed || !awaitOperators(doctor)) {
+        boolean changes = random.happens(0.5);
+        if (!(isUsed || changes) || !awaitOrdinaryRest(doctor)) {
             return;
+        }
+        Optional<MachineImage> image = Optional.empty();
+        if (changes) {
+            image = run.rollbacks().imageBeforeChange();
+            if (!awaitOrdinaryRest(doctor)) {
+                return;
+            }
+        }
+        isActive = true;
+        keepWriting();
+        for (long left = (isUsed ? random.between(1, 2) : 0) + (image.isPresent() ? 1 : 0);
+                left > 0 && before.keySet().stream().allMatch(this::hasIntactQuorum);
+                left--) {
+            victims.clear();
+            image.ifPresentOrElse(this::rollBack, this::strike);
+            image = Optional.empty();
+            restore(doctor);
+        }
+        isActive = false;
+    }
+
+    /** Records the members of the cluster at rest, and returns whether repairs can keep them. */
+    private boolean awaitOrdinaryRest(LifecycleDoctor doctor) {
+        if (!awaitOperators(doctor)) {
+            return false;
         }
         before.clear();
         run.operator().liveGroups().forEach(group -> before.put(group, group.committed));
         // A second log, or a fixed group that a member does not start, needs more than a repair.
-        boolean isOrdinary = before.keySet().stream()
-                .noneMatch(group -> doctor.isBeyondRepair(group) || group.logs.size() > 1 || group.hasUnrecordedLoss);
-        if (!isOrdinary || checker.root().committed.voters().size() < 3) {
-            return;
-        }
-        isActive = true;
-        keepWriting();
-        for (long left = random.between(1, 2);
-                left > 0 && before.keySet().stream().allMatch(this::hasIntactQuorum);
-                left--) {
-            victims.clear();
-            strike();
-            restore(doctor);
-        }
-        isActive = false;
+        return checker.root().committed.voters().size() >= 3
+                && before.keySet().stream()
+                        .noneMatch(group ->
+                                doctor.isBeyondRepair(group) || group.logs.size() > 1 || group.hasUnrecordedLoss);
     }
 
     /** An operator may still retry a change of members, which would look like the work of a repair. Returns whether the cluster is at rest. */
@@ -135,6 +157,7 @@ final class LifecycleRepairs {
         List<GroupCopy> copies = workload.runningCopies();
         if (isActive && !copies.isEmpty()) {
             var unused = workload.write(random.oneOf(copies), false);
+            copies.stream().filter(checker.oldCopies()::hasProof).forEach(workload::readStale);
         }
         if (isActive) {
             run.eventQueue().in(random.between(0, 3 * SECOND), this::keepWriting);
@@ -146,23 +169,32 @@ final class LifecycleRepairs {
         victims.forEach(victim -> intact.remove(victim.id()));
         LifecycleHost host = run.host(random.oneOf(intact));
         Harm harm = random.oneOf(List.of(Harm.values()));
-        MemoryVolume image = harm == Harm.OLD_DISK ? host.volume().copy(random.next(), file -> {}) : null;
-        // These writes are what an old copy lacks.
-        workload.runningCopies().stream().filter(copy -> copy.host == host).forEach(copy -> {
-            var unused = workload.write(copy, false);
-        });
-        run.threads().sleep(random.between(0, 10 * SECOND));
-        victims.add(host);
-        run.count("harm " + harm);
+        if (harm == Harm.OLD_DISK) {
+            rollBack(run.rollbacks().imageOf(host));
+            return;
+        }
+        writeBefore(harm, host);
         switch (harm) {
-            case WIPED_DISK -> host.wipe(random.between(0, 2 * SECOND));
-            case FLIPPED_BIT, FLIPPED_BIT_UNDER_A_RUNNING_NODE -> host.flipBit(harm == Harm.FLIPPED_BIT);
+            case WIPED_DISK -> {
+                host.wipe(random.between(0, 2 * SECOND));
+                joinIfUsualFlagsFail(host);
+            }
             case CUT_FILE -> host.damage();
-            case OLD_DISK -> host.rollBack(image);
+            default -> host.flipBit(harm == Harm.FLIPPED_BIT);
         }
-        if (harm == Harm.WIPED_DISK) {
-            joinIfUsualFlagsFail(host);
-        }
+    }
+
+    private void rollBack(MachineImage image) {
+        writeBefore(Harm.OLD_DISK, image.host());
+        run.rollbacks().rollBack(image);
+    }
+
+    /** Gives a victim writes that it can lose. */
+    private void writeBefore(Harm harm, LifecycleHost victim) {
+        workload.writeAt(victim);
+        run.threads().sleep(random.between(0, 10 * SECOND));
+        victims.add(victim);
+        run.count("harm " + harm);
     }
 
     /** The only founder would bootstrap a second cluster, and one with {@code --restore} halts. Their messages say to use {@code --join}. */
@@ -176,6 +208,9 @@ final class LifecycleRepairs {
     private void restore(LifecycleDoctor doctor) {
         long deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
         long faultsLeft = random.between(0, 3);
+        if (random.happens(0.3)) {
+            followDoctor();
+        }
         // Damage that no check has found yet shows at the next start.
         for (boolean isRestarted = false; ; ) {
             run.threads().sleep(random.between(SECOND, 4 * SECOND));
@@ -210,6 +245,9 @@ final class LifecycleRepairs {
             for (LifecycleHost victim : List.copyOf(victims)) {
                 followAdvice(victim, hasFault && random.happens(0.5));
             }
+            if (random.happens(0.5)) {
+                followDoctor();
+            }
         }
         boolean isComplete = before.keySet().stream().allMatch(this::hasIntactQuorum);
         run.excuse(LifecycleExcuse.NO_INTACT_QUORUM, !isComplete);
@@ -240,6 +278,10 @@ final class LifecycleRepairs {
     }
 
     private void followAdvice(LifecycleHost host, boolean mayBeInterrupted) {
+        if (host.isCondemned() && host.hasWrongData()) {
+            moveAside(host, MemoryVolume.DATA);
+            return;
+        }
         Matcher refused = REFUSED_DIRECTORY.matcher(host.damageThatRefusesStart());
         if (refused.find()) {
             // Some operators move only the shared log, although the message says to move everything.
@@ -249,9 +291,67 @@ final class LifecycleRepairs {
         }
         RaftClientException failure = repair(host.id(), () -> mayBeInterrupted && random.happens(0.3));
         if (failure != null && failure.code().equals("restart-needed")) {
-            Matcher group = DIRECTORY_IN_HINT.matcher(failure.hint());
-            moveAside(host, group.find() ? MemoryVolume.DATA.resolve(group.group()) : MemoryVolume.DATA);
+            moveAside(host, directoryIn(failure.hint()));
         }
+    }
+
+    private static Path directoryIn(String advice) {
+        Matcher group = DIRECTORY_IN_HINT.matcher(advice);
+        return group.find() ? MemoryVolume.DATA.resolve(group.group()) : MemoryVolume.DATA;
+    }
+
+    /** Types the repairs and prunes that the shipped {@code doctor} advises. It must not advise giving up a sound member. */
+    private void followDoctor() {
+        long startNanos = run.eventQueue().now();
+        List<Finding> findings = new ArrayList<>();
+        run.operatorMachine()
+                .execute(
+                        "doctor",
+                        () -> false,
+                        admin -> findings.addAll(admin.examine().findings()));
+        List<NodeId> sound = checker.nodes().stream()
+                .filter(node -> isSoundSince(run.host(node), startNanos))
+                .toList();
+        findings.removeIf(finding -> !finding.isProblem());
+        for (Finding finding : findings) {
+            String advice = finding.adviceForShell();
+            String text = finding.what() + ": " + advice;
+            run.note(() -> "doctor says: " + text);
+            // The advice about zones removes sound voters on purpose.
+            boolean givesUp = !finding.what().contains("zone")
+                    && GIVING_UP.matcher(advice).results().anyMatch(lost -> sound.stream()
+                            .anyMatch(node -> lost.group(1).contains(node.value())));
+            checker.require(!givesUp, checker.root(), "doctor advises giving up a sound member", text);
+        }
+        findings.removeIf(finding -> !COMMAND.matcher(finding.adviceForShell()).find());
+        if (!findings.isEmpty()) {
+            // One command may outdate the other advice.
+            type(random.oneOf(findings).adviceForShell());
+        }
+    }
+
+    private void type(String advice) {
+        for (Matcher command = COMMAND.matcher(advice); command.find(); ) {
+            String group = command.group("group");
+            String node = command.group("node");
+            if (group != null) {
+                run.operatorMachine().execute(command.group(), () -> false, admin -> admin.pruneGroup(group, node));
+                continue;
+            }
+            LifecycleHost host = run.host(NodeId.of(node));
+            if (advice.contains("stop it, move ") && host.volume().exists(directoryIn(advice))) {
+                moveAside(host, directoryIn(advice));
+            }
+            followAdvice(host, false);
+        }
+    }
+
+    private boolean isSoundSince(LifecycleHost host, long nanos) {
+        return !victims.contains(host)
+                && host.isListening()
+                && host.copies().stream()
+                        .allMatch(
+                                copy -> copy.runs() && copy.runsSinceNanos < nanos && !copy.group.hasUnnoticedOldCopy);
     }
 
     private void moveAside(LifecycleHost host, Path directory) {
@@ -287,6 +387,12 @@ final class LifecycleRepairs {
                 return difference;
             }
         }
-        return "";
+        return victims.stream()
+                .map(LifecycleHost::id)
+                .filter(node ->
+                        checker.nodes().contains(node) && !doctor.unlisted(node).isEmpty())
+                .map(node -> node + " keeps data that is not its own: " + doctor.unlisted(node))
+                .findFirst()
+                .orElse("");
     }
 }

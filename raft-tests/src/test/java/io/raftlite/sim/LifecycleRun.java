@@ -53,6 +53,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleFounders founders;
     private final LifecyclePlacement placement;
     private final LifecycleRepairs repairs;
+    private final LifecycleRollbacks rollbacks;
     private final OperatorMachine operatorMachine;
     private final Lots random;
     private final Lots stalls;
@@ -74,6 +75,7 @@ final class LifecycleRun implements SimWorld {
         this.founders = new LifecycleFounders(this, new Lots(seed, "founders"));
         this.operatorMachine = new OperatorMachine(this, new Lots(seed, "admin"));
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
+        this.rollbacks = new LifecycleRollbacks(this, workload, new Lots(seed, "rollbacks"));
         this.repairs = new LifecycleRepairs(this, workload, new Lots(seed, "repairs"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
@@ -156,6 +158,7 @@ final class LifecycleRun implements SimWorld {
         note(() -> "all disks are lost");
         hosts.values().forEach(LifecycleHost::retire);
         checker.forgetCluster();
+        rollbacks.forgetImages();
         install(10 * SECOND);
     }
 
@@ -183,6 +186,7 @@ final class LifecycleRun implements SimWorld {
 
     private void tick() {
         checker.tick();
+        rollbacks.tick();
         eventQueue.in(SECOND, this::tick);
     }
 
@@ -370,6 +374,10 @@ final class LifecycleRun implements SimWorld {
 
     LifecycleRepairs repairs() {
         return repairs;
+    }
+
+    LifecycleRollbacks rollbacks() {
+        return rollbacks;
     }
 
     LifecycleNemesis nemesis() {

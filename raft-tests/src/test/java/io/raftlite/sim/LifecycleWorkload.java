@@ -6,6 +6,7 @@ import io.raftlite.node.calls.Calls;
 import io.raftlite.node.catalog.Catalog;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -164,6 +165,20 @@ final class LifecycleWorkload {
                 copy,
                 () -> isOfProgram ? node.submit(command) : node.served().calls().submit(command),
                 acknowledgement(copy, number));
+    }
+
+    /** Sends a write to each copy of a node. */
+    void writeAt(LifecycleHost host) {
+        runningCopies().stream().filter(copy -> copy.host == host).forEach(copy -> {
+            var unused = write(copy, false);
+        });
+    }
+
+    /** Reads whatever state a copy has. */
+    void readStale(GroupCopy copy) {
+        Calls calls = copy.node.served().calls();
+        Runnable check = run.checker().oldCopies().serves(copy);
+        var unused = call(copy, () -> calls.read(NumberList.command(0), Consistency.STALE, 0), applied -> check.run());
     }
 
     private Consumer<Applied> acknowledgement(GroupCopy copy, long number) {

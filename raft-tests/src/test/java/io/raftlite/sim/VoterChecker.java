@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.Configuration;
+import io.raftlite.Member;
 import io.raftlite.NodeId;
 import java.util.HashSet;
 import java.util.Set;
@@ -33,6 +34,16 @@ final class VoterChecker {
     void requested(String group, String change, NodeId node) {
         requests++;
         (change.equals("add") || change.equals("promote") ? appointed : dismissed).add(new Named(group, node));
+    }
+
+    /** Records that a move begins. A target that waits for a vote gets it from its leader, like one that an operator has added. */
+    void moves(GroupHistory group, NodeId target) {
+        if (group.committed
+                .member(target)
+                .filter(member -> member.kind() == Member.Kind.JOINING)
+                .isPresent()) {
+            appointed.add(new Named(group.name, target));
+        }
     }
 
     /** Records that a move is canceled. That removes its target, even if an operator has added it meanwhile. */
