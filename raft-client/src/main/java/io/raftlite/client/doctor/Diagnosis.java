@@ -256,6 +256,8 @@ public final class Diagnosis {
                 .findFirst();
         if (running.isEmpty()) {
             problem("no node responds: " + reasons, "start the nodes, or give other addresses: ", Advice.ENDPOINTS);
+        } else if (status.nodes().stream().anyMatch(state::isOutdated)) {
+            adviseWithoutConfiguration(down);
         } else if (state.of(running.get()) == MemberState.NOT_OPENED && !down.isEmpty()) {
             problem("no node that responds has the group: " + reasons, startAdvice(down) + ", where it may be");
         } else {
@@ -266,7 +268,8 @@ public final class Diagnosis {
 
     private void adviseWithoutConfiguration(List<NodeStatus> down) {
         String what = "no node that responds has the current data: "
-                + NodeStatuses.reachable(status).stream()
+                + status.nodes().stream()
+                        .filter(node -> node.reachable() || state.isOutdated(node))
                         .map(node -> name(node) + (state.isOutdated(node) ? " runs on an old copy" : " is empty"))
                         .collect(Collectors.joining("; "));
         if (!down.isEmpty()) {

@@ -153,6 +153,18 @@ class OldCopiesTest {
     }
 
     @Test
+    void a_group_whose_only_copy_is_closed_as_outdated_is_not_awaited() {
+        respond("A", "{status: 503, code: no-group, detail: no, outcome: not-applied}");
+        respond("B", "{status: 503, code: no-group, detail: no, outcome: not-applied}");
+        respond("C", "{status: 503, code: no-group, detail: no, outcome: not-applied, condition: outdated}");
+
+        assertThat(doctor())
+                .startsWith("no node that responds has the current data")
+                .containsOnlyOnce("runs on an old copy")
+                .doesNotContain("is empty");
+    }
+
+    @Test
     void endpoints_without_the_group_are_not_its_lost_voters() {
         respond("A", "{status: 503, code: no-group, detail: no, outcome: not-applied}");
         respond("B", "{status: 503, code: no-group, detail: no, outcome: not-applied}");
