@@ -93,7 +93,8 @@ final class OutdatedCopy {
                 && own.logId() == sender.logId()
                 && own.isCalledWipedBy(sender)
                 && sender.configurationIndex() > own.configurationIndex()) {
-            Cause cause = server.forks().mayCommitAlone() ? Cause.SUPERSEDED : Cause.BARRED;
+            // A copy that leads beside the barring side may have committed entries of its own.
+            Cause cause = server.role() instanceof Leader || server.forks().mayCommitAlone() ? Cause.SUPERSEDED : Cause.BARRED;
             take(cause, new EntryId(sender.configurationIndex(), 0));
         }
     }

@@ -177,6 +177,15 @@ class OutdatedCopyTest {
     }
 
     @Test
+    void a_bar_supersedes_a_copy_that_leads() {
+        TestServer old = leader(ABC);
+
+        old.receive(new Heartbeat(fromB(Member.NO_DISK, 9), 2, 9, 0));
+
+        assertThat(old.raft.outdated()).map(Outdated::cause).contains(Cause.SUPERSEDED);
+    }
+
+    @Test
     void a_higher_index_alone_supersedes_no_leader() {
         TestServer leader = leader(ABC);
 
