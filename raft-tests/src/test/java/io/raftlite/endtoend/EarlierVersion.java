@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * The jars of an earlier commit, built from this repository in a folder of the build's own.
  *
- * <p>Release 1.4 by default; another commit by {@code -Draft.earlier=COMMIT}.
+ * <p>Release 1.5 by default; another commit by {@code -Draft.earlier=COMMIT}.
  */
 record EarlierVersion(Path nodeJar, Path clientJar) {
-    private static final String COMMIT = System.getProperty("raft.earlier", "5b9e2c56");
+    private static final String COMMIT = System.getProperty("raft.earlier", "dfd84db6");
 
     /** Builds the jars unless an earlier run has; skips the test where the commit is not available. */
     static EarlierVersion build() throws InterruptedException, IOException {
