@@ -7,6 +7,7 @@ import io.raftlite.Handshake;
 import io.raftlite.Member;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
+import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
 import io.raftlite.RaftException;
 import io.raftlite.RepairStep;
@@ -41,6 +42,7 @@ public final class SimServer {
 
     private long imageIncarnation;
     private boolean mayBeBarred;
+    private boolean wasBarredAsLeader;
     private boolean mayHalt;
 
     /** The last entry of a disk that was replaced by an earlier copy; {@link EntryId#ZERO} if none was. */
@@ -288,6 +290,15 @@ public final class SimServer {
     /** Records that an operator has asked for the repair of this server. */
     void allowBar() {
         mayBeBarred = true;
+        wasBarredAsLeader |= isLeader();
+    }
+
+    /** Returns whether a bar has found this server leading, so that it has given up its disk, although that may be sound. */
+    private boolean hasGivenUpDisk() {
+        return wasBarredAsLeader
+                && storage.outdated()
+                        .filter(proof -> proof.cause() == Outdated.Cause.SUPERSEDED)
+                        .isPresent();
     }
 
     /** Records whether the message that this server handles is of another history than its log, so that it may halt. */
@@ -519,6 +530,7 @@ public final class SimServer {
         return configuration
                 .member(id)
                 .filter(member -> storage.isDamaged()
+                        || hasGivenUpDisk()
                         || !storage.durableLog().holds(forgotten)
                         || (member.incarnation() != 0 && member.incarnation() != config.incarnation()))
                 .isPresent();
