@@ -107,11 +107,15 @@ final class EngineMutants {
                         "WireHeaders.UNBOUND",
                         "incarnations"),
                 inEngine(
-                        "empty nodes found a group beside its data",
-                        "bootstrap/BootstrapGuard.java",
-                        "return decision.action() == Reason.Action.BOOTSTRAP ||",
-                        "return !awaitsResponses() ||",
-                        "one log"),
+                                "empty nodes found a group beside its data",
+                                "bootstrap/BootstrapGuard.java",
+                                "return decision.action() == Reason.Action.BOOTSTRAP ||",
+                                "return !awaitsResponses() ||",
+                                "one log")
+                        .and(
+                                "bootstrap/MemberBootstrap.java",
+                                "if (now.marksWiped() && !isWiped) {",
+                                "if (now.marksWiped() && isWiped) {"),
                 inEngine(
                         "the start of a split frame is lost",
                         "http/codec/LinkReader.java",
