@@ -72,17 +72,28 @@ final class CatalogProbe {
                 .toList();
         List<PeerReport> members = Stream.concat(reports.stream(), ask(leaders).stream())
                 .filter(report -> report.status().clusterId().equals(cluster))
+                .toList();
+        return choose(members, own).flatMap(report -> list(report, own, isCurrent(report, own)));
+    }
+
+    /** Returns the member to ask. One that lacks entries of this copy can still judge the groups whose listing it has seen. */
+    static Optional<PeerReport> choose(List<PeerReport> members, Status own) {
+        return members.stream()
                 .filter(report -> report.status().conditions().stream()
                         .noneMatch(condition -> condition.is(ConditionCode.OUTDATED)))
-                .toList();
-        Optional<PeerReport> current = members.stream()
-                .filter(report -> isSameLog(report, own))
-                .filter(report -> showsRemoval(report, own) || applied(report) >= own.lastIndex())
-                .max(Comparator.comparingLong(CatalogProbe::applied)
+                .filter(report -> hasReachedMembers(report, own))
+                .max(Comparator.comparing((PeerReport report) -> isCurrent(report, own))
+                        .thenComparingLong(CatalogProbe::applied)
                         .thenComparing(report -> showsRemoval(report, own)));
-        // A member that lacks entries of this copy can still judge the groups whose listing it has seen.
-        return current.or(() -> members.stream().max(Comparator.comparingLong(CatalogProbe::applied)))
-                .flatMap(report -> list(report, own, current.isPresent()));
+    }
+
+    /** A member with an earlier configuration may be an old copy that has continued by itself, so that its indexes mean nothing here. */
+    private static boolean hasReachedMembers(PeerReport report, Status own) {
+        return Math.min(report.status().configurationIndex(), applied(report)) >= own.configurationIndex();
+    }
+
+    private static boolean isCurrent(PeerReport report, Status own) {
+        return isSameLog(report, own) && (showsRemoval(report, own) || applied(report) >= own.lastIndex());
     }
 
     private List<PeerReport> ask(List<String> members) {
