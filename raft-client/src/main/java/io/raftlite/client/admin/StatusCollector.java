@@ -60,7 +60,14 @@ public final class StatusCollector {
 
     /** Asks the endpoints, then the members that they name and that have not responded. Learns members and leader from that. */
     public CompletableFuture<ClusterStatus> fetch() {
-        return cluster.asOneCall(() -> fetchAll().thenCompose(all -> judge(new StatusAggregator(all))), this::learn);
+        return cluster.asOneCall(
+                () -> fetchAll().thenCompose(this::confirmSplit).thenCompose(all -> judge(new StatusAggregator(all))),
+                this::learn);
+    }
+
+    /** A leader that has responded just before its replacement looks like an old copy, but only once. */
+    private CompletableFuture<List<StatusReport>> confirmSplit(List<StatusReport> all) {
+        return new StatusAggregator(all).isSplit() ? fetchAll() : CompletableFuture.completedFuture(all);
     }
 
     /** If too few nodes can be reached from here, a read through the reachable ones decides whether the cluster takes commands. */
