@@ -9,5 +9,6 @@ module io.raftlite.core {
     exports io.raftlite.driver;
     exports io.raftlite.replica;
     exports io.raftlite.typed;
+    exports io.raftlite.version;
     exports io.raftlite.wire;
 }

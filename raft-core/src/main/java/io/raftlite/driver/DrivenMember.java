@@ -12,6 +12,7 @@ import io.raftlite.Transport;
 import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.VersionStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -184,6 +185,10 @@ final class DrivenMember extends ScheduledLoop {
     Optional<Outdated> outdated() {
         Running parts = running;
         return parts == null ? Optional.empty() : parts.assembly.outdated();
+    }
+
+    Optional<VersionStatus> versionStatus() {
+        return parts().assembly.replica().versionStatus();
     }
 
     List<PeerRefusal> refusals() {

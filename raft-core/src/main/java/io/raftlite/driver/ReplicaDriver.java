@@ -22,6 +22,7 @@ import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.VersionStatus;
 import io.raftlite.typed.TypedMachine;
 import java.io.Closeable;
 import java.io.IOException;
@@ -252,6 +253,19 @@ public final class ReplicaDriver {
     public CompletableFuture<Applied> repair(NodeId member) {
         Objects.requireNonNull(member, "member");
         return call((replica, result) -> loop.repairs().begin(replica, member, result));
+    }
+
+    /**
+     * Raises the {@linkplain io.raftlite.replica.Versions version of the group}. Only the leader takes it. A driver cannot ask its members,
+     * so call this once all of them know the version: one that does not halts. Until then, newer commands are refused.
+     */
+    public CompletableFuture<Applied> raiseVersion(int version) {
+        return call((replica, result) -> replica.raiseVersion(version, result));
+    }
+
+    /** Returns the version of the group at this member; empty if the program declares none. */
+    public Optional<VersionStatus> versionStatus() {
+        return loop.versionStatus();
     }
 
     /** Submits a typed command; {@code codecs} is any machine of this member's type. */

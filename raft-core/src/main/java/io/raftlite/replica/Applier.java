@@ -4,6 +4,8 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.RaftException;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.version.SnapshotHead;
+import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -30,11 +32,7 @@ final class Applier {
     /** The whole state at one moment, and its position in the log. */
     record Captured(long index, long timeMillis, Snapshot content) {}
 
-    /** The format of a snapshot whose state is in a database. Only that differs from {@link #FORMAT}. */
-    static final int REFERENCE_FORMAT = 2;
-
-    private static final int FORMAT = 1;
-
+    private final AppliedVersion version;
     private final StateMachine machine;
     private final Optional<DurableState> database;
     private final LongSupplier restoreIndex;
@@ -57,6 +55,11 @@ final class Applier {
         this.restoreIndex = restoreIndex;
         this.database = database;
         this.machine = machine;
+        this.version = new AppliedVersion(machine.declaredVersions());
+    }
+
+    AppliedVersion version() {
+        return version;
     }
 
     /** See {@link Replica#useBackupIndex}. */
@@ -147,6 +150,11 @@ final class Applier {
     }
 
     private Applied apply(Entry entry) {
+        int rise = VersionEntry.versionOf(entry);
+        if (rise != VersionEntry.NONE) {
+            migrate(entry, rise);
+            return applied(entry, ByteBuffer.allocate(0));
+        }
         ByteBuffer payload = entry.payload();
         return switch (entry.type()) {
             case NO_OP, CONFIGURATION -> applied(entry, ByteBuffer.allocate(0));
@@ -168,6 +176,22 @@ final class Applier {
                 yield applyOnce(entry, origin, sessions.find(origin), payload);
             }
         };
+    }
+
+    private void migrate(Entry entry, int to) {
+        try {
+            if (version.risesWith(to)) {
+                machine.migrate(new ApplyContext(entry.index(), entry.timeMillis(), to));
+                version.rose(to);
+            }
+        } catch (RuntimeException | Error cause) {
+            failed = true;
+            throw new ApplyFailedException(entry.id(), cause);
+        }
+    }
+
+    private ApplyContext context(long index) {
+        return new ApplyContext(index, timeMillis, version.inForce());
     }
 
     private static Applied applied(Entry entry, ByteBuffer result) {
@@ -227,7 +251,8 @@ final class Applier {
             // The state machine gets a slice, because a session's numbers or a key may precede the command in the
             // entry.
             ByteBuffer result = Objects.requireNonNull(
-                    machine.apply(entry.index(), entry.timeMillis(), command.slice()), "apply returned null");
+                    machine.apply(context(entry.index()), command.slice()), "apply returned null");
+            version.appliedCommand();
             if (restoreIndex.getAsLong() == entry.index()) {
                 sessions.restored(
                         sessions.lastRestore().next(entry.index(), entry.timeMillis(), backupIndex.getAsLong()));
@@ -242,7 +267,8 @@ final class Applier {
     /** Returns a copy of the state machine's timer, after the entry {@code last}. */
     Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(EntryId last) {
         try {
-            return Objects.requireNonNull(machine.scheduledCommand(), "scheduledCommand returned null")
+            return Objects.requireNonNull(
+                            machine.scheduledCommand(context(last.index())), "scheduledCommand returned null")
                     .map(timer -> new ScheduledCommand<>(
                             timer.deadlineMillis(), ByteBuffer.wrap(StoredResult.copy(timer.command()))));
         } catch (RuntimeException | Error cause) {
@@ -323,11 +349,12 @@ final class Applier {
         Sessions.Captured heldSessions = sessions.capture();
         Snapshot heldMachine = Objects.requireNonNull(machine.snapshot(), "snapshot returned null");
         Runnable endHold = memory.hold();
+        SnapshotHead format = new SnapshotHead(hasDatabase(), version.risenTo());
         Snapshot head = new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 DataOutputStream data = new DataOutputStream(out);
-                data.writeByte(hasDatabase() ? REFERENCE_FORMAT : FORMAT);
+                format.writeTo(data);
                 heldSessions.writeTo(data, recent);
                 data.flush();
             }
@@ -349,23 +376,22 @@ final class Applier {
     RecentKeys restore(SnapshotMeta snapshot, InputStream content) {
         RecentKeys recent = new RecentKeys();
         try (DataInputStream in = new DataInputStream(content)) {
-            int format = in.readUnsignedByte();
-            if (format == REFERENCE_FORMAT) {
+            SnapshotHead head = SnapshotHead.readFrom(in);
+            version.restored(snapshot, head.version());
+            if (head.isReference()) {
                 database.orElseThrow(() -> new IOException("its state is in the database of a DurableStateMachine,"
                                 + " and this program has another state machine; start the program that wrote it"))
                         .resume(snapshot.index());
-            } else if (format != FORMAT) {
-                throw new IOException("it has the unknown format " + format + ": it was written by a newer version");
             }
             sessions.clear();
             sessions = Sessions.readFrom(in, recent, memory);
-            machine.restore(snapshot.index(), in);
+            timeMillis = snapshot.timeMillis();
+            machine.restore(context(snapshot.index()), in);
         } catch (IOException | RuntimeException | Error cause) {
             failed = true;
             throw new ApplyFailedException(snapshot.last(), cause);
         }
         appliedIndex = snapshot.index();
-        timeMillis = snapshot.timeMillis();
         return recent;
     }
 

@@ -40,6 +40,7 @@ final class ApplyQueue {
     private final ProposalBatcher proposals;
     private final IdempotencyKeyFilter keys;
     private final TimerProposer timers;
+    private final VersionGate versions;
     private final Requests requests;
     private final CompletionBatch completions;
     private final Consumer<Throwable> halt;
@@ -74,6 +75,7 @@ final class ApplyQueue {
             ProposalBatcher proposals,
             IdempotencyKeyFilter keys,
             TimerProposer timers,
+            VersionGate versions,
             Requests requests,
             CompletionBatch completions,
             Consumer<Throwable> halt) {
@@ -87,6 +89,7 @@ final class ApplyQueue {
         this.proposals = proposals;
         this.keys = keys;
         this.timers = timers;
+        this.versions = versions;
         this.requests = requests;
         this.completions = completions;
         this.halt = halt;
@@ -200,6 +203,7 @@ final class ApplyQueue {
             Optional<ScheduledCommand<ByteBuffer>> timer =
                     isOwnEntry ? applier.scheduledCommand(lastEntry.id()) : Optional.empty();
             workers.loop().execute(() -> {
+                versions.applied(lastEntry.term());
                 timers.applied(lastEntry, timer);
                 usage = remembered;
                 if (needsSnapshot) {

@@ -5,6 +5,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
+import io.raftlite.version.VersionEntry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -143,6 +144,9 @@ final class CommitLogger {
     }
 
     private String readableText(Entry entry) {
+        if (VersionEntry.versionOf(entry) != VersionEntry.NONE) {
+            return "(version " + VersionEntry.versionOf(entry) + ")";
+        }
         ByteBuffer payload = entry.payload();
         switch (entry.type()) {
             case NO_OP -> {

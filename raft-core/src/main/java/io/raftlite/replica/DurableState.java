@@ -1,6 +1,8 @@
 package io.raftlite.replica;
 
 import io.raftlite.replica.BatchRecord.Result;
+import io.raftlite.version.SnapshotHead;
+import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +77,7 @@ public final class DurableState implements StateMachine {
 
     /** Returns whether the content of a replica's snapshot refers to a database, instead of having the state. */
     public static boolean isReference(InputStream content) throws IOException {
-        return content.read() == Applier.REFERENCE_FORMAT;
+        return SnapshotHead.isReferenceFormat(content.read());
     }
 
     /**
@@ -246,6 +249,28 @@ public final class DurableState implements StateMachine {
 
     @Override
     public ByteBuffer apply(long at, long timeMillis, ByteBuffer command) {
+        return applyOnce(at, timeMillis, command, () -> machine.apply(at, timeMillis, command));
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        return applyOnce(entry.index(), entry.timeMillis(), command, () -> machine.apply(entry, command));
+    }
+
+    /** Migrates the database like a command: in the transaction of its batch, and not again in a replay. */
+    @Override
+    public void migrate(ApplyContext entry) {
+        var unused = applyOnce(
+                entry.index(),
+                entry.timeMillis(),
+                VersionEntry.raising(entry.version()).head(),
+                () -> {
+                    machine.migrate(entry);
+                    return ByteBuffer.allocate(0);
+                });
+    }
+
+    private ByteBuffer applyOnce(long at, long timeMillis, ByteBuffer command, Supplier<ByteBuffer> change) {
         requireNotFailed();
         latestTimeMillis = timeMillis;
         checksum.reset();
@@ -260,7 +285,7 @@ public final class DurableState implements StateMachine {
         }
         requireReplayed();
         try {
-            ByteBuffer result = machine.apply(at, timeMillis, command);
+            ByteBuffer result = change.get();
             if (result == null) {
                 throw new NullPointerException("apply returned null");
             }
@@ -371,6 +396,22 @@ public final class DurableState implements StateMachine {
     public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
         requireNotFailed();
         return machine.scheduledCommand();
+    }
+
+    @Override
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        requireNotFailed();
+        return machine.scheduledCommand(last);
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return machine.versionNeededBy(command);
     }
 
     /** Returns nothing to write: the state stays in the database. */

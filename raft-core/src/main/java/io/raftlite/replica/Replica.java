@@ -18,6 +18,8 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.version.VersionEntry;
+import io.raftlite.version.VersionPoll;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -101,6 +103,7 @@ public final class Replica {
     private final SessionMemory memory;
     private final SubmissionQueue submissions;
     private final TimerProposer timers;
+    private final VersionGate versions;
     private final Runnable tick = this::doTick;
     private final Runnable flush = this::doFlush;
     private @Nullable Throwable halted;
@@ -160,9 +163,12 @@ public final class Replica {
                 new SnapshotTaker(config, raft, clock, storage, completions, lines, applier, this.workers.applier());
         this.proposals = new ProposalBatcher(config, raft, clock, requests);
         this.keys = new IdempotencyKeyFilter(raft, clock, proposals, memory);
-        this.submissions =
-                new SubmissionQueue(config, raft, clock, machine, keys, memory, proposals, requests, completions);
-        this.timers = new TimerProposer(config, raft, clock, machine, proposals, requests);
+        this.versions =
+                new VersionGate(config, raft, clock, applier.version(), proposals, completions, this.workers.loop());
+        versions.markNewGroup(recovered.lastIndex() == 0 && !config.joined());
+        this.submissions = new SubmissionQueue(
+                config, raft, clock, machine, keys, versions, memory, proposals, requests, completions);
+        this.timers = new TimerProposer(config, raft, clock, machine, proposals, requests, versions);
         this.commits = new CommitLogger(config.name(), config.hidesCommands(), clock, raft::status, lines);
         this.queue = new ApplyQueue(
                 config,
@@ -175,6 +181,7 @@ public final class Replica {
                 proposals,
                 keys,
                 timers,
+                versions,
                 requests,
                 completions,
                 this::halt);
@@ -566,6 +573,35 @@ public final class Replica {
         ask((applier, term) -> applier.inspect(inspection, term), future);
     }
 
+    /**
+     * Raises the {@linkplain Versions version of the group}, if this server leads; completes when it has at least that version. Unless the
+     * replica can ask them, call it only once every member knows the version: one that does not halts. It may be repeated.
+     */
+    public void raiseVersion(int version, CompletableFuture<Applied> future) {
+        ifAccepted(future, () -> versions.request(version, future));
+    }
+
+    /** Returns the version of the group at this member; empty if the program declares none. Thread-safe. */
+    public Optional<VersionStatus> versionStatus() {
+        AppliedVersion version = applier.version();
+        return version.declared()
+                .map(own -> new VersionStatus(
+                        version.inForce(), own, version.risenTo() != VersionEntry.NONE, timers.neededVersion()));
+    }
+
+    /** For this library only: lets this server ask the members before a rise, so that a command can cause one. */
+    public void pollVersionsWith(VersionPoll members) {
+        calls.run(() -> versions.askWith(members));
+    }
+
+    /**
+     * Sets whether this release of the program has created the storage, for a log that begins with the empty state. A leader then
+     * {@linkplain Versions#raisesNewGroups raises the version} before the first command. By default, that holds if it starts with no entry.
+     */
+    public void markNewGroup(boolean isNew) {
+        calls.run(() -> versions.markNewGroup(isNew));
+    }
+
     /** Changes the members; completes with the index of the change when it is committed. */
     public void change(ConfigurationChange change, CompletableFuture<Applied> future) {
         request(future, id -> raft.change(id, change));
@@ -626,7 +662,7 @@ public final class Replica {
     }
 
     private void accept(CompletableFuture<Applied> future, Runnable request) {
-        int open = requests.size() + submissions.size() + proposals.size() + snapshots.waiting();
+        int open = requests.size() + submissions.size() + proposals.size() + versions.size() + snapshots.waiting();
         if (halted != null) {
             completions.fail(future, stopped(halted.getMessage()));
         } else if (open >= config.maxOpenRequests()) {
@@ -704,7 +740,7 @@ public final class Replica {
         }
         Requests.Open oldest = requests.oldest();
         long expiry = Math.min(submissions.deadlineNanos(), oldest == null ? Long.MAX_VALUE : oldest.deadlineNanos());
-        long work = Math.min(timers.deadlineNanos(), commits.deadlineNanos());
+        long work = Math.min(versions.deadlineNanos(), Math.min(timers.deadlineNanos(), commits.deadlineNanos()));
         return Math.min(raft.nextDeadlineNanos(), Math.min(expiry, work));
     }
 
@@ -784,6 +820,7 @@ public final class Replica {
             requests.removeAll().forEach(request -> completions.fail(request.future(), stopped));
             proposals.removeAll().forEach(future -> completions.fail(future, stopped));
             submissions.removeAll().forEach(future -> completions.fail(future, stopped));
+            versions.removeAll().forEach(future -> completions.fail(future, stopped));
             snapshots.removeAll().forEach(future -> completions.fail(future, stopped));
         }
     }

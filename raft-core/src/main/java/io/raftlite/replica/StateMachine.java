@@ -37,8 +37,8 @@ public interface StateMachine {
     }
 
     /**
-     * Applies a committed command, like {@link #apply(long, ByteBuffer)}, for a machine that also needs the time. The
-     * node calls this method; by default, it calls the other one.
+     * Applies a committed command, like {@link #apply(long, ByteBuffer)}, for a machine that also needs the time. By
+     * default, it calls the other one.
      *
      * <p>The time is part of the log, so it is the same on every server, and never decreases. It runs like a clock while
      * there is a leader, also through a transfer of leadership, and stands still while a failed leader is replaced. It is not the time of day: compare it only with other
@@ -48,6 +48,14 @@ public interface StateMachine {
      */
     default ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
         return apply(index, command);
+    }
+
+    /**
+     * Applies a committed command, for a machine that also needs {@linkplain #declaredVersions the version} of its entry. The node calls this
+     * method; by default, it calls {@link #apply(long, long, ByteBuffer)}.
+     */
+    default ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        return apply(entry.index(), entry.timeMillis(), command);
     }
 
     /**
@@ -93,6 +101,14 @@ public interface StateMachine {
     }
 
     /**
+     * Returns the next timer, for a machine that needs the version after the {@code last} entry. A timer never raises the version: one whose
+     * command is too new waits, and later timers wait behind it. The node calls this method; by default, it calls the other one.
+     */
+    default Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return scheduledCommand();
+    }
+
+    /**
      * Throws {@link IllegalArgumentException} if the command can never be applied, so that it does not enter the log.
      * Must depend only on the command, not on the state.
      *
@@ -122,11 +138,34 @@ public interface StateMachine {
 
     /**
      * Returns the version of the commands that this program knows. Increase it with each release that has new ones. A
-     * node reports to the program which version every member knows, so that it can wait with a new command until then.
+     * node reports to the program which version every member knows, so that it can wait with a new command until then. Nothing enforces
+     * that, so prefer {@link #declaredVersions}, whose latest version this is by default.
      */
     default int commandVersion() {
+        return declaredVersions().map(Versions::latest).orElse(1);
+    }
+
+    /**
+     * Returns the versions that this release knows, and so gives its groups {@linkplain Versions a replicated version}. Must be constant. A
+     * machine that wraps another one must forward this method, {@link #versionNeededBy}, and all that take an {@link ApplyContext}.
+     */
+    default Optional<Versions> declaredVersions() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the lowest version that knows a command. It enters the log only once the group has that version. Like {@link #validate}, it is
+     * called at any moment, must depend only on the command, and refuses it by an exception.
+     */
+    default int versionNeededBy(ByteBuffer command) {
         return 1;
     }
+
+    /**
+     * Changes the state from the previous version to {@code entry.version()}. Called once for each version, in order: at the entry of a rise,
+     * and after the restore of an older backup. The rules are those of {@link #apply(long, ByteBuffer)}.
+     */
+    default void migrate(ApplyContext entry) {}
 
     /**
      * Captures the current state, quickly, because the next command waits for it. The result must not change when later
@@ -152,11 +191,19 @@ public interface StateMachine {
 
     /**
      * Replaces the whole state, like {@link #restore(InputStream)}, for a machine that also needs the position of the
-     * snapshot. The node calls this method; by default, it calls the other one.
+     * snapshot. By default, it calls the other one.
      *
      * @param index the last index that is part of the state
      */
     default void restore(long index, InputStream snapshot) throws IOException {
         restore(snapshot);
+    }
+
+    /**
+     * Replaces the whole state, for a machine that also needs the version of that state. The node calls this method; by default, it calls
+     * {@link #restore(long, InputStream)}.
+     */
+    default void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        restore(last.index(), snapshot);
     }
 }

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
  * could be committed sooner. Nothing is decided about a command before it leaves the queue, so its precondition and
  * {@link StateMachine#validate} run once, immediately before it gets its position in the log.
  *
- * <p>In a new log, every command waits until the id of the log is committed.
+ * <p>In a new log, every command waits until the id of the log is committed. A command that needs a higher version waits for the
+ * {@link VersionGate} in the same way.
  *
  * <p>A retry whose key is in the log delays no other command: it never becomes an entry, and waits for its result like
  * a read.
@@ -39,13 +40,15 @@ final class SubmissionQueue {
             Supplier<Optional<RaftException>> precondition,
             CompletableFuture<Applied> result) {}
 
-    private record Waiting(Runnable decide, CompletableFuture<Applied> result, int bytes, long deadlineNanos) {}
+    private record Waiting(
+            Runnable decide, CompletableFuture<Applied> result, int bytes, int version, long deadlineNanos) {}
 
     private final RaftConfig config;
     private final Raft raft;
     private final Clock clock;
     private final StateMachine machine;
     private final IdempotencyKeyFilter keys;
+    private final VersionGate versions;
     private final SessionMemory memory;
     private final ProposalBatcher proposals;
     private final Requests requests;
@@ -60,6 +63,7 @@ final class SubmissionQueue {
             Clock clock,
             StateMachine machine,
             IdempotencyKeyFilter keys,
+            VersionGate versions,
             SessionMemory memory,
             ProposalBatcher proposals,
             Requests requests,
@@ -69,6 +73,7 @@ final class SubmissionQueue {
         this.clock = clock;
         this.machine = machine;
         this.keys = keys;
+        this.versions = versions;
         this.memory = memory;
         this.proposals = proposals;
         this.requests = requests;
@@ -82,11 +87,36 @@ final class SubmissionQueue {
     void submit(Submission submission) {
         Sender sender = submission.sender.get();
         boolean canDecide = !(sender.origin() instanceof Origin.Keyed) || keys.knowsAllKeys();
-        if (canDecide && isOpen()) {
-            decide(submission, sender);
-        } else {
-            hold(() -> decide(submission, submission.sender.get()), submission.result, submission.command.remaining());
+        int version;
+        try {
+            version = versions.isBehind() ? versionNeededBy(submission.command) : 0;
+        } catch (RuntimeException | Error invalid) {
+            completions.fail(
+                    submission.result, invalid instanceof RaftException refusal ? refusal : Applier.rejected(invalid));
+            return;
         }
+        if (canDecide && isOpen() && !versions.holds(version)) {
+            decide(submission, sender, version);
+        } else {
+            hold(
+                    () -> decide(submission, submission.sender.get(), version),
+                    submission.result,
+                    submission.command.remaining(),
+                    version);
+        }
+    }
+
+    /** A rise cannot be undone, so a command that is invalid must not cause one. A passing refusal is left to {@link #propose}. */
+    private int versionNeededBy(ByteBuffer command) {
+        int version = machine.versionNeededBy(command.slice().asReadOnlyBuffer());
+        try {
+            if (!versions.isInForce(version)) {
+                machine.validate(command.slice().asReadOnlyBuffer());
+            }
+        } catch (RaftException.Overloaded passing) {
+            return version;
+        }
+        return version;
     }
 
     /** Submits an entry that opens a session, if there is memory for one. */
@@ -113,7 +143,7 @@ final class SubmissionQueue {
         if (isOpen()) {
             append.run();
         } else {
-            hold(append, result, payloadBytes);
+            hold(append, result, payloadBytes, 0);
         }
     }
 
@@ -121,7 +151,7 @@ final class SubmissionQueue {
         return waiting.isEmpty() && !raft.defersProposals();
     }
 
-    private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes) {
+    private void hold(Runnable decide, CompletableFuture<Applied> result, int payloadBytes, int version) {
         int bytes = payloadBytes + Entry.OVERHEAD_BYTES;
         if (!waiting.isEmpty() && waitingBytes + bytes > config.maxPendingBytes()) {
             completions.fail(
@@ -130,15 +160,24 @@ final class SubmissionQueue {
                             + " bytes of commands wait for the new leader, the limit is " + config.maxPendingBytes()));
             return;
         }
-        waiting.add(new Waiting(decide, result, bytes, newDeadlineNanos()));
+        waiting.add(new Waiting(decide, result, bytes, version, newDeadlineNanos()));
         waitingBytes += bytes;
     }
 
     /** Proposes or refuses the waiting commands, as far as that is possible now. */
     void resume() {
-        while (!waiting.isEmpty() && keys.knowsAllKeys() && !raft.defersProposals()) {
+        versions.proceed(firstVersion());
+        while (!waiting.isEmpty()
+                && keys.knowsAllKeys()
+                && !raft.defersProposals()
+                && !versions.holds(firstVersion())) {
             removeFirst().decide.run();
+            versions.proceed(firstVersion());
         }
+    }
+
+    private int firstVersion() {
+        return waiting.isEmpty() ? 0 : waiting.element().version;
     }
 
     /** Refuses the commands that have waited for the request timeout. */
@@ -146,10 +185,13 @@ final class SubmissionQueue {
         while (!waiting.isEmpty() && deadlineNanos() <= nowNanos) {
             // After NotLeader or OutcomeUnknown a node would retry the command, behind those that were submitted after
             // it.
+            String cause = versions.holds(firstVersion())
+                    ? "the version of the group has not risen"
+                    : "the new leader has not applied the entries of earlier leaders";
             completions.fail(
                     removeFirst().result,
-                    new RaftException.Overloaded("the new leader has not applied the entries of earlier leaders within "
-                            + config.requestTimeout().toMillis() + " ms; nothing was done"));
+                    new RaftException.Overloaded(
+                            cause + " within " + config.requestTimeout().toMillis() + " ms; nothing was done"));
         }
     }
 
@@ -173,8 +215,8 @@ final class SubmissionQueue {
         return first;
     }
 
-    private void decide(Submission submission, Sender sender) {
-        Optional<RaftException> refusal = submission.precondition.get();
+    private void decide(Submission submission, Sender sender, int version) {
+        Optional<RaftException> refusal = versions.refusal(version).or(submission.precondition);
         if (refusal.isPresent()) {
             completions.fail(submission.result, refusal.get());
         } else {

@@ -39,6 +39,10 @@ final class TimerProposer {
     private final StateMachine machine;
     private final ProposalBatcher proposals;
     private final Requests requests;
+    private final VersionGate versions;
+
+    /** The version that the timer needs; 0 if it is in force. */
+    private volatile int neededVersion;
 
     /** The timer in the applied state; null if there is none, or if an entry of this class is in flight. */
     private @Nullable ScheduledCommand<ByteBuffer> timer;
@@ -61,7 +65,9 @@ final class TimerProposer {
             Clock clock,
             StateMachine machine,
             ProposalBatcher proposals,
-            Requests requests) {
+            Requests requests,
+            VersionGate versions) {
+        this.versions = versions;
         this.config = config;
         this.raft = raft;
         this.clock = clock;
@@ -78,10 +84,33 @@ final class TimerProposer {
             retryMillis = 0;
         }
         if (last.index() >= appendedIndex) {
-            timer = next.orElse(null);
+            int needed = next.isPresent() && versions.isBehind() ? missingVersion(next.get()) : 0;
+            if (needed != neededVersion) {
+                neededVersion = needed;
+            }
+            // A timer that waits still keeps the log time durable. The entry of the rise brings its deadline back.
+            timer = needed == 0
+                    ? next.orElse(null)
+                    : new ScheduledCommand<>(Long.MAX_VALUE, next.orElseThrow().command());
             appliedMillis = last.timeMillis();
             lastProposed = next.isEmpty() ? null : lastProposed;
         }
+    }
+
+    private int missingVersion(ScheduledCommand<ByteBuffer> next) {
+        try {
+            int version = machine.versionNeededBy(next.command().asReadOnlyBuffer());
+            return versions.isInForce(version) ? 0 : version;
+        } catch (RuntimeException | Error invalid) {
+            // The proposal of the command reports that.
+            Applier.throwIfFatal(invalid);
+            return 0;
+        }
+    }
+
+    /** Returns the version for which the timer waits; 0 if it does not. Thread-safe. */
+    int neededVersion() {
+        return neededVersion;
     }
 
     /** Returns when {@link #proposeIfDue} must be called next. */
@@ -94,7 +123,7 @@ final class TimerProposer {
     }
 
     private boolean mayPropose() {
-        return raft.leadsIn(term) && raft.takesProposals();
+        return raft.leadsIn(term) && raft.takesProposals() && !versions.isBeginning();
     }
 
     private long dueMillis(ScheduledCommand<ByteBuffer> next) {
@@ -138,6 +167,10 @@ final class TimerProposer {
         }
         try {
             machine.validate(due.command().asReadOnlyBuffer());
+            if (versions.isBehind()
+                    && !versions.isInForce(machine.versionNeededBy(due.command().asReadOnlyBuffer()))) {
+                return;
+            }
         } catch (RuntimeException | Error refusal) {
             Applier.throwIfFatal(refusal);
             if (repeats == 0 && !(refusal instanceof RaftException)) {

@@ -14,6 +14,7 @@
  *   {@link ProposalBatcher}       collects the commands that are proposed together
  *   {@link Sender}                where it comes from
  *   {@link IdempotencyKeyFilter}  refuses a command whose idempotency key may be forgotten
+ *   {@link VersionGate}           raises the {@link Versions version} of the group before a command that needs it
  *   {@link WaitingCommands}       requests that wait for an entry; {@link WaitingReads} wait for an index
  *   {@link ReadyDispatcher}       hands the core's work to the storage and the state machine
  * The state machine, on the applier's thread

@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -63,8 +64,18 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
                 last.getName() + " must name its types: extends TypedMachine<Add, Long, Long>");
     }
 
-    /** Applies a command, and returns its result: never null, so use {@code Optional} if there may be none. */
-    protected abstract R apply(C command);
+    /**
+     * Applies a command, and returns its result: never null, so use {@code Optional} if there may be none. Implement either this method or
+     * {@linkplain #apply(Object, ApplyContext) the one with the entry}.
+     */
+    protected R apply(C command) {
+        throw new UnsupportedOperationException(getClass().getName() + " implements neither apply method");
+    }
+
+    /** Applies a command whose rules depend on {@linkplain #declaredVersions the version} of its entry. By default, it calls the other one. */
+    protected R apply(C command, ApplyContext entry) {
+        return apply(command);
+    }
 
     /**
      * Executes a query of a client in another process, without changing the state. By default, there are none. The
@@ -90,6 +101,11 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         return Optional.empty();
     }
 
+    /** Returns the next timer, for a machine that needs the version after the {@code last} entry. By default, it calls the other one. */
+    protected Optional<ScheduledCommand<C>> nextTimer(ApplyContext last) {
+        return nextTimer();
+    }
+
     /**
      * Returns the current state, quickly, because the next command waits for it. Later commands must not change it, so copy
      * what they do change, into collections with the same order. It is also called once before the first command.
@@ -105,6 +121,9 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
      * interface, only the declared type counts. An object that was in the state twice is now two objects.
      */
     protected abstract void restore(S state);
+
+    /** Changes the state from the previous version to {@code entry.version()}. {@link StateMachine#migrate} has the rules. */
+    protected void migrateTo(ApplyContext entry) {}
 
     /** Returns the index of the command that is being applied. */
     protected final long index() {
@@ -147,10 +166,35 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     @Override
     public final ByteBuffer apply(long atIndex, long atMillis, ByteBuffer command) {
+        return apply(withoutVersion(atIndex, atMillis), command);
+    }
+
+    /** Guessing the version would silently apply a command under other rules. */
+    private ApplyContext withoutVersion(long atIndex, long atMillis) {
+        if (declaredVersions().isPresent()) {
+            throw new IllegalStateException(
+                    getClass().getName() + " declares versions, so its caller or wrapper must pass on"
+                            + " declaredVersions, versionNeededBy, and the methods with an ApplyContext");
+        }
+        return new ApplyContext(atIndex, atMillis, 1);
+    }
+
+    @Override
+    public final ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        moveTo(entry);
+        return results.encode(FormatResolver.require(apply(commands.decode(command), entry), "the result of apply"));
+    }
+
+    @Override
+    public final void migrate(ApplyContext entry) {
+        moveTo(entry);
+        migrateTo(entry);
+    }
+
+    private void moveTo(ApplyContext entry) {
         var unused = states();
-        index = atIndex;
-        timeMillis = atMillis;
-        return results.encode(FormatResolver.require(apply(commands.decode(command)), "the result of apply"));
+        index = entry.index();
+        timeMillis = entry.timeMillis();
     }
 
     @Override
@@ -165,7 +209,12 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     @Override
     public final Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return FormatResolver.require(nextTimer(), "the result of nextTimer")
+        return scheduledCommand(withoutVersion(index, timeMillis));
+    }
+
+    @Override
+    public final Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return FormatResolver.require(nextTimer(last), "the result of nextTimer")
                 .map(timer -> new ScheduledCommand<>(timer.deadlineMillis(), commands.encode(timer.command())));
     }
 

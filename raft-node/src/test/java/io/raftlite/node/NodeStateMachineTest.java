@@ -8,6 +8,7 @@ import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
@@ -38,7 +39,7 @@ class NodeStateMachineTest {
     }
 
     private void apply(long index, String command) {
-        machine.apply(index, 0, StandardCharsets.UTF_8.encode(command));
+        machine.apply(new ApplyContext(index, 0, 1), StandardCharsets.UTF_8.encode(command));
     }
 
     private String value() {
@@ -85,7 +86,7 @@ class NodeStateMachineTest {
         NodeStateMachine wrapped = new NodeStateMachine("A", silent, Path.of("unused"), false, () -> false);
         ByteBuffer taskQuery = wrapped.taskQuery(1, silent::snapshot);
 
-        wrapped.apply(2, 0, EmbeddedCluster.Numbers.bytes(7));
+        wrapped.apply(new ApplyContext(2, 0, 1), EmbeddedCluster.Numbers.bytes(7));
 
         assertThat(silent.applied).containsExactly(7L);
         wrapped.removeTask(taskQuery);

@@ -17,6 +17,7 @@ import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -194,7 +195,7 @@ class WaitingTest {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         machine.snapshot().writeTo(snapshot);
 
-        machine.restore(7, new ByteArrayInputStream(snapshot.toByteArray()));
+        machine.restore(new ApplyContext(7, 0, 1), new ByteArrayInputStream(snapshot.toByteArray()));
 
         assertThat(changes).containsExactly(7L);
     }

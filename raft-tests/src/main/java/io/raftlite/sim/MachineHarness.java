@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -84,7 +85,7 @@ final class MachineHarness {
         ByteBuffer result;
         try {
             result = Objects.requireNonNull(
-                    machine.apply(step.index, step.timeMillis, readOnly(command)), "no answer, not even an empty one");
+                    machine.apply(new ApplyContext(step.index, step.timeMillis, 1), readOnly(command)), "no answer, not even an empty one");
         } catch (SimulationException broken) {
             throw broken;
         } catch (RuntimeException failure) {

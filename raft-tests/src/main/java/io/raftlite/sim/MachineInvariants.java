@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -157,8 +158,13 @@ final class MachineInvariants {
     private record Checked(StateMachine machine, MachineInvariants invariants) implements StateMachine, AutoCloseable {
         @Override
         public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+            return apply(new ApplyContext(index, timeMillis, 1), command);
+        }
+
+        @Override
+        public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
             ByteBuffer shown = command.duplicate();
-            ByteBuffer result = machine.apply(index, timeMillis, command);
+            ByteBuffer result = machine.apply(entry, command);
             for (Invariant invariant : invariants.invariants) {
                 SafetyChecker.require(
                         invariant.holds.test(machine),

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 final class ImportRulesTest {
     private static final String CORE = "io.raftlite";
     private static final String REPLICA = "io.raftlite.replica";
+    private static final String VERSION = "io.raftlite.version";
     private static final String BOOTSTRAP = "io.raftlite.bootstrap";
     private static final String DRIVER = "io.raftlite.driver";
     private static final String WIRE = "io.raftlite.wire";
@@ -69,6 +70,7 @@ final class ImportRulesTest {
     /** Additionally allowed for a replica: the streams of a snapshot, and futures. */
     private static final List<String> OF_A_REPLICA = with(
             PROTOCOL,
+            VERSION,
             "java.io",
             "java.nio.CharBuffer",
             "java.nio.charset",
@@ -85,7 +87,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule a_replica_sees_the_protocol_and_adds_streams_and_futures = classes()
             .that()
-            .resideInAPackage(REPLICA)
+            .resideInAnyPackage(REPLICA, VERSION)
             .should()
             .onlyDependOnClassesThat(areAmong(with(OF_A_REPLICA, "java.security.MessageDigest", CORE, REPLICA)));
 

@@ -112,8 +112,8 @@ final class LogMutants {
                 simulated(
                         "a command overtakes one that waits with a key",
                         "replica/SubmissionQueue.java",
-                        "if (canDecide && isOpen()) {",
-                        "if (canDecide && !raft.defersProposals()) {",
+                        "if (canDecide && isOpen() &&",
+                        "if (canDecide && !raft.defersProposals() &&",
                         "order of commands"),
                 simulated(
                         "a new leader ignores an unfinished jump",

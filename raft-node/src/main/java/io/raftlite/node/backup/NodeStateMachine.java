@@ -2,9 +2,11 @@ package io.raftlite.node.backup;
 
 import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.calls.OutOfResourceErrors;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -141,19 +143,40 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        beforeChange(entry.index(), entry.timeMillis());
+        if (!isUsed) {
+            isUsed = true;
+        }
+        ByteBuffer result = machine.apply(entry, command);
+        changeListener.run();
+        return result;
+    }
+
+    @Override
+    public void migrate(ApplyContext entry) {
+        beforeChange(entry.index(), entry.timeMillis());
+        machine.migrate(entry);
+        changeListener.run();
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return machine.versionNeededBy(command);
+    }
+
+    private void beforeChange(long index, long timeMillis) {
         if (!tasksAtIndex.isEmpty()) {
             tasksAtIndex.values().stream()
                     .filter(pending -> pending.index < index)
                     .forEach(pending -> runBeforeCommand(pending, timeMillis));
         }
         lastCommand = index;
-        if (!isUsed) {
-            isUsed = true;
-        }
-        ByteBuffer result = machine.apply(index, timeMillis, command);
-        changeListener.run();
-        return result;
     }
 
     @Override
@@ -186,8 +209,8 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand();
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return machine.scheduledCommand(last);
     }
 
     @Override
@@ -206,10 +229,10 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     @Override
-    public void restore(long index, InputStream snapshot) throws IOException {
-        lastCommand = index;
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        lastCommand = last.index();
         isUsed = true;
-        machine.restore(index, snapshot);
+        machine.restore(last, snapshot);
         changeListener.run();
     }
 }

@@ -4,10 +4,12 @@ import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -188,11 +190,29 @@ public final class RestorableMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return RestoreProtocol.isReserved(command) ? 1 : machine.versionNeededBy(command);
+    }
+
+    @Override
+    public void migrate(ApplyContext entry) {
+        requireOwnState();
+        appliedIndex = entry.index();
+        machine.migrate(entry);
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        long index = entry.index();
         requireOwnState();
         appliedIndex = index;
         if (!RestoreProtocol.isReserved(command)) {
-            return machine.apply(index, timeMillis, command);
+            return machine.apply(entry, command);
         }
         command.position(command.position() + RestoreProtocol.MARK_BYTES);
         byte kind = command.get();
@@ -368,9 +388,9 @@ public final class RestorableMachine implements StateMachine {
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
         requireOwnState();
-        return machine.scheduledCommand();
+        return machine.scheduledCommand(last);
     }
 
     @Override
@@ -398,21 +418,21 @@ public final class RestorableMachine implements StateMachine {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-        restore(0, snapshot);
+        restore(new ApplyContext(0, 0, 1), snapshot);
     }
 
     @Override
-    public void restore(long index, InputStream snapshot) throws IOException {
-        appliedIndex = index;
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        appliedIndex = last.index();
         setPending(null);
         byte[] first = snapshot.readNBytes(RestoreProtocol.MARK_BYTES);
         if (!RestoreProtocol.isReserved(ByteBuffer.wrap(first))) {
             PushbackInputStream whole = new PushbackInputStream(snapshot, RestoreProtocol.MARK_BYTES);
             whole.unread(first);
-            machine.restore(index, whole);
+            machine.restore(last, whole);
             return;
         }
         setPending(PendingRestore.read(new DataInputStream(snapshot), directory));
-        machine.restore(index, snapshot);
+        machine.restore(last, snapshot);
     }
 }

@@ -7,6 +7,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +42,7 @@ class BackupsTest {
         }
 
         final void write(String text) {
-            machine.apply(++index, 0, Notes.bytes(text));
+            machine.apply(new ApplyContext(++index, 0, 1), Notes.bytes(text));
         }
 
         /** Lets one command fail, with {@code commands} before it. */
@@ -67,7 +68,8 @@ class BackupsTest {
                 return failure;
             }
             machine.validate(command);
-            return CompletableFuture.completedFuture(new Applied(machine.apply(++index, 0, command), index, 1));
+            return CompletableFuture.completedFuture(
+                    new Applied(machine.apply(new ApplyContext(++index, 0, 1), command), index, 1));
         }
 
         @Override

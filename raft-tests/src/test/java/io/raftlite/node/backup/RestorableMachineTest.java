@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.Lots;
@@ -51,7 +52,7 @@ class RestorableMachineTest {
         captured.release();
 
         RestorableMachine other = restored(out.toByteArray());
-        other.apply(++index, 0, chunk(restore, 2, "w", true));
+        other.apply(new ApplyContext(++index, 0, 1), chunk(restore, 2, "w", true));
         assertThat(text(other)).isEqualTo("new");
     }
 
@@ -80,9 +81,9 @@ class RestorableMachineTest {
                 }
             }
         }));
-        wrapper.get().apply(1, 0, RestoreProtocol.begin(100));
+        wrapper.get().apply(new ApplyContext(1, 0, 1), RestoreProtocol.begin(100));
 
-        assertThatThrownBy(() -> wrapper.get().apply(2, 0, chunk(1, 0, "new", true)))
+        assertThatThrownBy(() -> wrapper.get().apply(new ApplyContext(2, 0, 1), chunk(1, 0, "new", true)))
                 .hasMessageContaining("the temporary file of a restore");
     }
 
@@ -110,7 +111,7 @@ class RestorableMachineTest {
     }
 
     private Outcome restore(ByteBuffer command) {
-        return Outcome.decode(machine.apply(++index, 0, command));
+        return Outcome.decode(machine.apply(new ApplyContext(++index, 0, 1), command));
     }
 
     private static ByteBuffer chunk(long restore, long position, String text, boolean last) {
@@ -119,7 +120,7 @@ class RestorableMachineTest {
     }
 
     private void write(String text) {
-        machine.apply(++index, 0, Notes.bytes(text));
+        machine.apply(new ApplyContext(++index, 0, 1), Notes.bytes(text));
     }
 
     private static String text(StateMachine machine) {
@@ -216,13 +217,15 @@ class RestorableMachineTest {
                 notes.restore(snapshot);
             }
         });
-        noCopy.apply(1, 0, RestoreProtocol.begin(100));
+        noCopy.apply(new ApplyContext(1, 0, 1), RestoreProtocol.begin(100));
 
-        assertThat(Outcome.decode(noCopy.apply(2, 0, chunk(1, 0, "new", true)))).isEqualTo(Outcome.ACCEPTED);
+        assertThat(Outcome.decode(noCopy.apply(new ApplyContext(2, 0, 1), chunk(1, 0, "new", true))))
+                .isEqualTo(Outcome.ACCEPTED);
         assertThat(text(noCopy)).isEqualTo("new");
 
-        noCopy.apply(3, 0, RestoreProtocol.begin(100));
-        assertThatThrownBy(() -> noCopy.apply(4, 0, chunk(3, 0, "half?", true))).hasMessageContaining("no copy");
+        noCopy.apply(new ApplyContext(3, 0, 1), RestoreProtocol.begin(100));
+        assertThatThrownBy(() -> noCopy.apply(new ApplyContext(4, 0, 1), chunk(3, 0, "half?", true)))
+                .hasMessageContaining("no copy");
     }
 
     @Test
@@ -230,9 +233,9 @@ class RestorableMachineTest {
         List<String> copies = new ArrayList<>();
         Spy spy = new Spy(copies);
         RestorableMachine large = new RestorableMachine("A", spy, directory, false);
-        large.apply(1, 0, RestoreProtocol.begin(100));
+        large.apply(new ApplyContext(1, 0, 1), RestoreProtocol.begin(100));
 
-        large.apply(2, 0, chunk(1, 0, "new", true));
+        large.apply(new ApplyContext(2, 0, 1), chunk(1, 0, "new", true));
 
         assertThat(copies).containsExactly("old");
         assertThat(directory).isEmptyDirectory();
@@ -283,9 +286,10 @@ class RestorableMachineTest {
                 throw new IllegalStateException("out of order");
             }
         });
-        broken.apply(1, 0, RestoreProtocol.begin(100));
+        broken.apply(new ApplyContext(1, 0, 1), RestoreProtocol.begin(100));
 
-        assertThatThrownBy(() -> broken.apply(2, 0, chunk(1, 0, "new", true))).hasMessage("out of order");
+        assertThatThrownBy(() -> broken.apply(new ApplyContext(2, 0, 1), chunk(1, 0, "new", true)))
+                .hasMessage("out of order");
     }
 
     @Test
@@ -327,7 +331,7 @@ class RestorableMachineTest {
 
         assertThat(text(other)).isEqualTo("old");
         assertThat(other.lastIndex()).isEqualTo(machine.lastIndex());
-        other.apply(++index, 0, chunk(restore, 2, "w", true));
+        other.apply(new ApplyContext(++index, 0, 1), chunk(restore, 2, "w", true));
         assertThat(text(other)).isEqualTo("new");
         assertThat(snapshot(other)).asString().isEqualTo("new");
     }
@@ -338,7 +342,7 @@ class RestorableMachineTest {
         for (String text : new String[] {mark, mark + "more", mark.substring(1), mark.substring(0, 15)}) {
             RestorableMachine marked = machine();
             for (int i = 0; i < text.length(); i++) {
-                marked.apply(++index, 0, Notes.bytes(text.substring(i, i + 1)));
+                marked.apply(new ApplyContext(++index, 0, 1), Notes.bytes(text.substring(i, i + 1)));
             }
 
             RestorableMachine other = restored(snapshot(marked));

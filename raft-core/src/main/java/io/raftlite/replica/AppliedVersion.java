@@ -1,0 +1,85 @@
+package io.raftlite.replica;
+
+import io.raftlite.SnapshotMeta;
+import io.raftlite.version.VersionEntry;
+import java.util.Optional;
+
+/** The {@linkplain Versions version} of the applied state. The applier changes it; any thread may read it. */
+final class AppliedVersion {
+    private final Optional<Versions> declared;
+    private final int existing;
+
+    private volatile int risenTo = VersionEntry.NONE;
+    private volatile boolean hasCommands;
+
+    AppliedVersion(Optional<Versions> declared) {
+        this.declared = declared;
+        this.existing = declared.map(Versions::existing).orElse(1);
+    }
+
+    Optional<Versions> declared() {
+        return declared;
+    }
+
+    int inForce() {
+        return Math.max(existing, risenTo);
+    }
+
+    /** Returns the version of the last rise, or {@link VersionEntry#NONE}. */
+    int risenTo() {
+        return risenTo;
+    }
+
+    /** Returns whether the log may have had a command so far. */
+    boolean hasCommands() {
+        return hasCommands;
+    }
+
+    void appliedCommand() {
+        if (!hasCommands) {
+            hasCommands = true;
+        }
+    }
+
+    /**
+     * Returns whether the entry of this version raises it; one that is repeated does not.
+     *
+     * @throws IllegalArgumentException saying what to do, if this program must not continue
+     */
+    boolean risesWith(int version) {
+        if (version <= risenTo) {
+            return false;
+        }
+        requireKnown(version);
+        if (version != inForce() + 1) {
+            throw new IllegalArgumentException(
+                    "the group had version " + (version - 1) + " up to here, but this program declares " + existing
+                            + " as the version of existing data; correct its declaredVersions");
+        }
+        return true;
+    }
+
+    void rose(int version) {
+        risenTo = version;
+    }
+
+    /** Takes the version in the head of a snapshot; throws like {@link #risesWith}. */
+    void restored(SnapshotMeta snapshot, int version) {
+        if (version != VersionEntry.NONE) {
+            requireKnown(version);
+        }
+        risenTo = version;
+        // Only the snapshot with which a log begins has the initial configuration and no recovery.
+        hasCommands =
+                snapshot.configurationIndex() > 0 || snapshot.configuration().recoveries() > 0;
+    }
+
+    private void requireKnown(int version) {
+        if (declared.isEmpty() || version > declared.get().latest() || version < existing) {
+            String known = declared.map(own -> "knows the versions " + existing + " to " + own.latest())
+                    .orElse("declares no versions");
+            throw new IllegalArgumentException("the group has version " + version + ", and this program " + known
+                    + "; its data is intact: start it with a release that knows version " + version);
+        }
+    }
+}

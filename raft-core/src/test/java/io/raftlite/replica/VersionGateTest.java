@@ -1,0 +1,247 @@
+package io.raftlite.replica;
+
+import static io.raftlite.replica.TestReplica.B;
+import static io.raftlite.replica.TestReplica.bytes;
+import static io.raftlite.replica.TestReplica.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftlite.Configuration;
+import io.raftlite.Member;
+import io.raftlite.NodeId;
+import io.raftlite.version.VersionPoll.Known;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The version of a group with the voter A, and the learner B whose responses the test gives. */
+class VersionGateTest {
+    private static final Configuration MEMBERS = Configuration.ofMembers(
+            List.of(Member.of(TestReplica.A, "A", Member.Kind.VOTER), Member.of(B, "B", Member.Kind.LEARNER)));
+    private static final Map<NodeId, Known> UPGRADED = Map.of(B, new Known(1, 3));
+
+    /** Records the version of each command. Only "old" and "arm" are of version 1, and "arm" sets a timer. */
+    private static final class Versioned extends Journal {
+        private final Versions versions;
+
+        Versioned(int existing, int latest) {
+            this.versions = new Versions(existing, latest);
+        }
+
+        @Override
+        public Optional<Versions> declaredVersions() {
+            return Optional.of(versions);
+        }
+
+        @Override
+        public int versionNeededBy(ByteBuffer command) {
+            return List.of("old", "arm").contains(text(command)) ? 1 : 2;
+        }
+
+        @Override
+        public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+            return apply(entry.index(), bytes(text(command) + "@" + entry.version()));
+        }
+
+        @Override
+        public void migrate(ApplyContext entry) {
+            commands.add("to " + entry.version());
+        }
+
+        @Override
+        public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+            return Optional.of(new ScheduledCommand<>(0, bytes("fire")))
+                    .filter(timer -> commands.contains("arm@1") && !commands.contains("fire@2"));
+        }
+    }
+
+    private final MemoryStorage storage = new MemoryStorage();
+    private final Queue<CompletableFuture<Map<NodeId, Known>>> polls = new ArrayDeque<>();
+
+    private TestReplica start(Journal machine, boolean canAsk) {
+        TestReplica member = new TestReplica(
+                TestReplica.config().build(), storage.recover(MEMBERS), storage, machine, SessionMemory.UNLIMITED);
+        if (canAsk) {
+            member.replica.pollVersionsWith(others -> {
+                CompletableFuture<Map<NodeId, Known>> poll = new CompletableFuture<>();
+                polls.add(poll);
+                return poll;
+            });
+        }
+        member.replica.campaign();
+        member.run();
+        return member;
+    }
+
+    /** Starts the second release on a log of the first. */
+    private TestReplica upgraded(boolean canAsk) {
+        submit(start(new Journal(), false), "old");
+        return start(new Versioned(1, 3), canAsk);
+    }
+
+    private static void submit(TestReplica member, String command) {
+        var unused = member.submit(command);
+        member.run();
+    }
+
+    private static CompletableFuture<Applied> raise(TestReplica member, int version) {
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        member.replica.raiseVersion(version, result);
+        member.run();
+        return result;
+    }
+
+    private void respond(TestReplica member, Map<NodeId, Known> known) {
+        member.run();
+        polls.remove().complete(known);
+        member.run();
+    }
+
+    @Test
+    void a_command_raises_the_version_as_far_as_it_needs_and_keeps_its_position() {
+        TestReplica member = upgraded(true);
+
+        submit(member, "new");
+        submit(member, "old");
+        respond(member, UPGRADED);
+        submit(member, "new");
+
+        assertThat(member.commands()).containsExactly("old@1", "to 2", "new@2", "old@2", "new@2");
+        assertThat(polls).isEmpty();
+        assertThat(start(new Versioned(1, 3), true).commands()).isEqualTo(member.commands());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, 0, B does not respond",
+        "0, 0, B runs a release without versions",
+        "1, 1, B knows only version 1",
+        "2, 3, B declares the existing version 2"
+    })
+    void a_refusal_names_the_member_and_lets_older_commands_pass(int existing, int latest, String reason) {
+        TestReplica member = upgraded(true);
+        CompletableFuture<Applied> refused = member.submit("new");
+        submit(member, "old");
+
+        respond(member, existing < 0 ? Map.of() : Map.of(B, new Known(existing, latest)));
+
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining(reason);
+        assertThat(member.commands()).containsExactly("old@1", "old@1");
+    }
+
+    @Test
+    void a_member_that_hangs_delays_only_the_first_command_and_a_request_asks_afresh() {
+        TestReplica member = upgraded(true);
+        submit(member, "new");
+        member.advance(Duration.ofSeconds(3));
+        polls.clear();
+
+        CompletableFuture<Applied> second = member.submit("new");
+        CompletableFuture<Applied> rise = raise(member, 3);
+        assertThat(second).isCompletedExceptionally();
+        respond(member, UPGRADED);
+
+        assertThat(rise).isCompleted();
+        assertThat(member.commands()).containsExactly("old@1", "to 2", "to 3");
+    }
+
+    @Test
+    void an_invalid_command_causes_no_rise() {
+        submit(upgraded(true), "bad");
+
+        assertThat(polls).isEmpty();
+    }
+
+    @Test
+    void a_timer_that_is_too_new_waits_for_the_rise() {
+        TestReplica member = upgraded(true);
+        submit(member, "arm");
+        member.advance(Duration.ofSeconds(1));
+        assertThat(polls).isEmpty();
+        assertThat(member.replica.versionStatus()).contains(new VersionStatus(1, new Versions(1, 3), false, 2));
+
+        var unused = raise(member, 2);
+        respond(member, UPGRADED);
+
+        assertThat(member.commands()).containsExactly("old@1", "arm@1", "to 2", "fire@2");
+    }
+
+    @Test
+    void a_leader_that_cannot_ask_refuses_newer_commands_until_its_program_raises_the_version() {
+        TestReplica member = upgraded(false);
+        CompletableFuture<Applied> refused = member.submit("new");
+        member.run();
+
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("call raiseVersion");
+        assertThat(raise(member, 4)).isCompletedExceptionally();
+        assertThat(raise(member, 2)).isCompleted();
+        submit(member, "new");
+        assertThat(member.commands()).containsExactly("old@1", "to 2", "new@2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, old@3", "1, 2, old@2", "0, 0, old@1"})
+    void a_new_group_begins_with_the_version_that_all_members_know(int existing, int latest, String first) {
+        TestReplica member = start(new Versioned(1, 3), true);
+        submit(member, "old");
+
+        respond(member, Map.of(B, new Known(existing, latest)));
+
+        assertThat(member.commands()).endsWith(first);
+    }
+
+    @Test
+    void a_founder_that_stays_away_does_not_leave_a_new_group_with_its_oldest_rules() {
+        TestReplica member = start(new Versioned(1, 3), true);
+        submit(member, "old");
+        respond(member, Map.of());
+        assertThat(member.commands()).isEmpty();
+
+        member.advance(Duration.ofSeconds(3));
+        respond(member, Map.of());
+
+        assertThat(member.commands()).containsExactly("to 2", "to 3", "old@3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_older_program_halts_after_a_rise_and_continues_once_it_is_upgraded(boolean hasSnapshot) {
+        TestReplica member = upgraded(false);
+        assertThat(raise(member, 3)).isCompleted();
+        if (hasSnapshot) {
+            assertThat(member.takeSnapshot()).isCompleted();
+        }
+
+        assertThat(start(new Journal(), false).replica.halted().orElseThrow())
+                .hasMessageContaining("declares no versions");
+        assertThat(start(new Versioned(1, 2), false).replica.halted().orElseThrow())
+                .hasMessageContaining("knows version 3");
+        TestReplica again = start(new Versioned(1, 3), false);
+        submit(again, "new");
+        assertThat(again.commands()).containsExactly("old@1", "to 2", "to 3", "new@3");
+    }
+
+    @Test
+    void a_snapshot_from_before_the_first_rise_is_read_by_a_program_without_versions() {
+        assertThat(upgraded(false).takeSnapshot()).isCompleted();
+
+        assertThat(start(new Journal(), false).commands()).containsExactly("old@1");
+    }
+
+    @Test
+    void a_program_that_declares_another_existing_version_halts_at_the_first_rise() {
+        assertThat(raise(upgraded(false), 2)).isCompleted();
+
+        assertThat(start(new Versioned(2, 3), false).replica.halted().orElseThrow())
+                .hasMessageContaining("correct its declaredVersions");
+    }
+}
