@@ -108,8 +108,8 @@ public final class ReplicaDriver {
      */
     public static Builder builder(String id, List<String> founders, StateMachine machine) {
         if (machine instanceof TypedMachine<?, ?, ?> typed) {
-            // Refuses a proxy.
-            var unused = typed.commands();
+            // Refuses a proxy, and an undeclared version.
+            var unused = TypedMachine.schemaOf(typed);
         }
         return new Builder(NodeId.of(id), founders.stream().map(NodeId::of).toList(), machine);
     }

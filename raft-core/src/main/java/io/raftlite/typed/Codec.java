@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -12,6 +13,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>a record, or a sealed interface whose implementations are records;
  *   <li>a number, a boolean, a character, a text, an enum or {@code byte[]};
- *   <li>{@code BigDecimal}, {@code BigInteger}, {@code UUID}, {@code Instant}, {@code Duration} or {@code LocalDate};
- *   <li>an {@code Optional}, a {@code List}, a {@code Set} or a {@code Map};
+ *   <li>{@code BigDecimal}, {@code BigInteger}, {@code UUID} or {@code Currency};
+ *   <li>{@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code YearMonth}, {@code
+ *       OffsetDateTime} or {@code ZonedDateTime}, which is read as it was written, whatever the time-zone rules of the reader;
+ *   <li>a class with an {@link Adapter};
+ *   <li>an {@code Optional}, a {@code List}, a {@code Deque}, a {@code Set} or a {@code Map};
  *   <li>a {@code SortedSet}, {@code NavigableSet}, {@code SortedMap} or {@code NavigableMap} in the natural order.
  * </ul>
  *
@@ -42,11 +47,16 @@ public final class Codec<T> {
 
     private final Type type;
     private final ValueFormat format;
+    private final List<Adapter<?, ?>> adapters;
+    private final FormatResolver.Newest newest;
 
     /** @param prototype the state of a new machine; see {@link CollectionOrder} */
-    Codec(Type type, EncodingPurpose purpose, @Nullable Object prototype) {
+    Codec(Type type, List<Adapter<?, ?>> adapters, EncodingPurpose purpose, @Nullable Object prototype) {
         this.type = type;
-        this.format = new FormatResolver(purpose).of(type, prototype);
+        this.adapters = adapters;
+        FormatResolver formats = new FormatResolver(purpose, adapters);
+        this.format = formats.of(type, prototype);
+        this.newest = formats.newest();
     }
 
     /**
@@ -58,8 +68,13 @@ public final class Codec<T> {
         return of((Type) type);
     }
 
-    static <T> Codec<T> of(Type type) {
-        return new Codec<>(type, EncodingPurpose.MESSAGE, null);
+    /** Returns the codec of a type that contains classes of the program's own. A client needs the same adapters as the machine. */
+    public static <T> Codec<T> of(Class<T> type, Adapter<?, ?>... adapters) {
+        return of((Type) type, adapters);
+    }
+
+    static <T> Codec<T> of(Type type, Adapter<?, ?>... adapters) {
+        return new Codec<>(type, List.of(adapters), EncodingPurpose.MESSAGE, null);
     }
 
     /**
@@ -68,7 +83,11 @@ public final class Codec<T> {
      * io.raftlite.replica.Snapshot#writeCanonicalTo}.
      */
     public Codec<T> forSnapshots() {
-        return new Codec<>(type, EncodingPurpose.SNAPSHOT, null);
+        return forSnapshots(null);
+    }
+
+    Codec<T> forSnapshots(@Nullable Object prototype) {
+        return new Codec<>(type, adapters, EncodingPurpose.SNAPSHOT, prototype);
     }
 
     /**
@@ -100,6 +119,18 @@ public final class Codec<T> {
         } catch (IOException wrong) {
             throw new IllegalArgumentException(wrong.getMessage(), wrong);
         }
+    }
+
+    int versionNeededBy(ByteBuffer bytes) {
+        return newest.version() <= 1 ? 1 : format.versionNeededBy(decode(bytes));
+    }
+
+    FormatResolver.Newest newest() {
+        return newest;
+    }
+
+    Schema schema() {
+        return format.schema();
     }
 
     void write(T value, OutputStream to) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,23 +24,36 @@ import java.util.function.Predicate;
  * @param keepsOrder checks a collection, and returns whether it is written in its iteration order
  */
 record CollectionFormat(
-        String name, ValueFormat element, Predicate<Object> keepsOrder, Function<List<Object>, Object> whole)
+        Schema.Kind kind,
+        String name,
+        ValueFormat element,
+        Predicate<Object> keepsOrder,
+        Function<List<Object>, Object> whole)
         implements ValueFormat {
     static CollectionFormat list(ValueFormat element) {
-        return new CollectionFormat("List<" + element + ">", element, list -> true, all -> all);
+        return new CollectionFormat(Schema.Kind.LIST, "List<" + element + ">", element, list -> true, all -> all);
+    }
+
+    @SuppressWarnings(
+            "JdkObsolete") // An ArrayDeque has no equals, so two records that were read from the same bytes would
+    // differ.
+    static CollectionFormat deque(ValueFormat element) {
+        return new CollectionFormat(
+                Schema.Kind.LIST, "Deque<" + element + ">", element, deque -> true, LinkedList::new);
     }
 
     static CollectionFormat set(ValueFormat element, CollectionOrder ordering) {
-        return new CollectionFormat(ordering.name(), element, ordering::keepsOrder, ordering::set);
+        return new CollectionFormat(Schema.Kind.SET, ordering.name(), element, ordering::keepsOrder, ordering::set);
     }
 
     static CollectionFormat map(ValueFormat key, ValueFormat value, CollectionOrder ordering) {
-        return new CollectionFormat(ordering.name(), new EntryFormat(key, value), ordering::keepsOrder, ordering::map);
+        return new CollectionFormat(
+                Schema.Kind.MAP, ordering.name(), new EntryFormat(key, value), ordering::keepsOrder, ordering::map);
     }
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
-        Collection<?> all = value instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) value;
+        Collection<?> all = elements(value);
         out.writeInt(all.size());
         if (keepsOrder.test(value)) {
             for (Object one : all) {
@@ -75,6 +90,25 @@ record CollectionFormat(
     }
 
     @Override
+    public boolean isDefault(Object value) {
+        return elements(value).isEmpty();
+    }
+
+    private static Collection<?> elements(Object value) {
+        return value instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) value;
+    }
+
+    @Override
+    public int versionNeededBy(Object value) {
+        return elements(value).stream().mapToInt(element::versionNeededBy).max().orElse(1);
+    }
+
+    @Override
+    public Schema schema() {
+        return Schema.of(kind, name, element.schema());
+    }
+
+    @Override
     public String toString() {
         return name;
     }
@@ -90,6 +124,17 @@ record CollectionFormat(
         @Override
         public Object read(DataInputStream in) throws IOException {
             return Map.entry(key.read(in), value.read(in));
+        }
+
+        @Override
+        public int versionNeededBy(Object entry) {
+            Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
+            return Math.max(key.versionNeededBy(pair.getKey()), value.versionNeededBy(pair.getValue()));
+        }
+
+        @Override
+        public Schema schema() {
+            return Schema.of(Schema.Kind.ENTRY, "", key.schema(), value.schema());
         }
     }
 }

@@ -1,12 +1,17 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,9 +28,47 @@ final class FormatResolver {
     private final List<Class<?>> enclosing = new ArrayList<>();
 
     private final EncodingPurpose purpose;
+    private final Map<Class<?>, Adapter<?, ?>> adapters = new HashMap<>();
+    private Newest newest = new Newest(0, "");
 
-    FormatResolver(EncodingPurpose purpose) {
+    /** The highest {@link Since} in a type, and what has it. The version is 0 if there is none. */
+    record Newest(int version, String name) {}
+
+    FormatResolver(EncodingPurpose purpose, List<Adapter<?, ?>> adapters) {
         this.purpose = purpose;
+        for (Adapter<?, ?> adapter : adapters) {
+            if (this.adapters.put(adapter.type(), adapter) != null) {
+                throw new IllegalArgumentException(adapter.type().getName() + " has two adapters: remove one");
+            }
+        }
+    }
+
+    /** Returns the highest {@link Since} of the types that were resolved. */
+    Newest newest() {
+        return newest;
+    }
+
+    /** Returns the version that has added a record, a component or a constant. */
+    int since(AnnotatedElement element, String name) {
+        Since since = element.getAnnotation(Since.class);
+        if (since == null) {
+            return 1;
+        }
+        if (since.value() < 1) {
+            throw new IllegalArgumentException(name + " has @Since(" + since.value() + "), but versions begin with 1");
+        }
+        if (since.value() > newest.version) {
+            newest = new Newest(since.value(), name);
+        }
+        return since.value();
+    }
+
+    /** Refuses the annotation where it would have no effect. */
+    static void refuseSince(Class<?> type) {
+        if (type.isAnnotationPresent(Since.class)) {
+            throw new IllegalArgumentException(type.getSimpleName()
+                    + " cannot have @Since: move it to the new records, components or enum constants");
+        }
     }
 
     /** @throws IllegalArgumentException if the type has no format */
@@ -37,6 +80,9 @@ final class FormatResolver {
     ValueFormat of(Type type, @Nullable Object prototype) {
         if (type instanceof WildcardType) {
             return of(bound(type), prototype);
+        }
+        if (type instanceof Class<?> simple && adapters.containsKey(simple)) {
+            return ofClass(simple, null);
         }
         if (type == String.class && purpose == EncodingPurpose.SNAPSHOT) {
             return ScalarFormat.EXACT_TEXT;
@@ -52,6 +98,9 @@ final class FormatResolver {
             }
             if (raw == List.class) {
                 return CollectionFormat.list(of(parts[0]));
+            }
+            if (raw == Deque.class) {
+                return CollectionFormat.deque(of(parts[0]));
             }
             if (raw == Set.class || raw == SortedSet.class || raw == NavigableSet.class) {
                 ValueFormat element = of(parts[0]);
@@ -95,8 +144,13 @@ final class FormatResolver {
     }
 
     private ValueFormat ofParts(Class<?> type, @Nullable Object prototype) {
+        Adapter<?, ?> adapter = adapters.get(type);
+        if (adapter != null) {
+            refuseSince(type);
+            return new AdaptedFormat<>(adapter, of(adapter.storedType()));
+        }
         if (type.isEnum()) {
-            return new EnumFormat(type);
+            return ofEnum(type);
         }
         if (type.isRecord()) {
             return new RecordFormat(type, this, prototype);
@@ -107,10 +161,21 @@ final class FormatResolver {
         throw unknown(type);
     }
 
+    private ValueFormat ofEnum(Class<?> type) {
+        refuseSince(type);
+        Map<String, Integer> versions = new HashMap<>();
+        for (Field field : type.getFields()) {
+            if (field.isEnumConstant() && field.isAnnotationPresent(Since.class)) {
+                versions.put(field.getName(), since(field, type.getSimpleName() + "." + field.getName()));
+            }
+        }
+        return new EnumFormat(type, versions);
+    }
+
     private static IllegalArgumentException unknown(Type type) {
         return new IllegalArgumentException(
                 type.getTypeName()
-                        + " cannot be turned into bytes: use records, sealed interfaces of records, and the types that Codec names");
+                        + " cannot be turned into bytes: use records, sealed interfaces of records, and the types that Codec names, or give it an Adapter");
     }
 
     /** Returns the value, or throws {@link IllegalArgumentException} if it is null. */
@@ -121,7 +186,17 @@ final class FormatResolver {
         return value;
     }
 
-    private record EnumFormat(Class<?> type) implements ValueFormat {
+    private record EnumFormat(Class<?> type, Map<String, Integer> versions) implements ValueFormat {
+        @Override
+        public int versionNeededBy(Object value) {
+            return versions.getOrDefault(((Enum<?>) value).name(), 1);
+        }
+
+        @Override
+        public Schema schema() {
+            return Schema.of(Schema.Kind.ENUM, toString());
+        }
+
         @Override
         public void write(Object value, DataOutputStream out) throws IOException {
             ScalarFormat.writeText(out, ((Enum<?>) value).name());
@@ -145,6 +220,16 @@ final class FormatResolver {
     }
 
     private record OptionalFormat(ValueFormat content) implements ValueFormat {
+        @Override
+        public int versionNeededBy(Object value) {
+            return ((Optional<?>) value).map(content::versionNeededBy).orElse(1);
+        }
+
+        @Override
+        public Schema schema() {
+            return Schema.of(Schema.Kind.OPTIONAL, toString(), content.schema());
+        }
+
         @Override
         public void write(Object value, DataOutputStream out) throws IOException {
             Optional<?> content = (Optional<?>) value;

@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,26 +20,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The last components are left out if they are empty. So members of an older version, which lack them, can read the bytes.
  */
 final class RecordFormat implements ValueFormat {
-    private record Component(String name, Method accessor, ValueFormat format) {
+    private record Component(String name, Method accessor, ValueFormat format, int since) {
         Object of(Object value) {
             return FormatResolver.require(call(() -> accessor.invoke(value)), name);
-        }
-
-        boolean isDefault(Object part) {
-            return format.defaultValue()
-                    .filter(defaultValue -> Objects.deepEquals(defaultValue, part))
-                    .isPresent();
         }
     }
 
     private static final int MAX_COMPONENTS = 255;
 
     private final Class<?> type;
+    private final int since;
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
 
     RecordFormat(Class<?> type, FormatResolver formats, @Nullable Object prototype) {
         this.type = type;
+        this.since = formats.since(type, type.getSimpleName());
         RecordComponent[] all = type.getRecordComponents();
         if (all.length > MAX_COMPONENTS) {
             throw new IllegalArgumentException(
@@ -54,8 +50,9 @@ final class RecordFormat implements ValueFormat {
                 Method accessor = one.getAccessor();
                 accessor.setAccessible(true);
                 Object part = prototype == null ? null : call(() -> accessor.invoke(prototype));
+                String name = type.getSimpleName() + "." + one.getName();
                 components.add(new Component(
-                        type.getSimpleName() + "." + one.getName(), accessor, formats.of(one.getGenericType(), part)));
+                        name, accessor, formats.of(one.getGenericType(), part), formats.since(one, name)));
             }
         } catch (NoSuchMethodException impossible) {
             throw new IllegalStateException("every record has this constructor", impossible);
@@ -65,16 +62,22 @@ final class RecordFormat implements ValueFormat {
         }
     }
 
-    @Override
-    public void write(Object value, DataOutputStream out) throws IOException {
+    /** Returns the values of the components that are written. */
+    private List<Object> written(Object value) {
         List<Object> parts =
                 components.stream().map(component -> component.of(value)).toList();
         int count = parts.size();
-        while (count > 0 && components.get(count - 1).isDefault(parts.get(count - 1))) {
+        while (count > 0 && components.get(count - 1).format.isDefault(parts.get(count - 1))) {
             count--;
         }
-        out.writeByte(count);
-        for (int i = 0; i < count; i++) {
+        return parts.subList(0, count);
+    }
+
+    @Override
+    public void write(Object value, DataOutputStream out) throws IOException {
+        List<Object> parts = written(value);
+        out.writeByte(parts.size());
+        for (int i = 0; i < parts.size(); i++) {
             components.get(i).format.write(parts.get(i), out);
         }
     }
@@ -98,6 +101,27 @@ final class RecordFormat implements ValueFormat {
                                     + " is missing in bytes of an older version of the program: make it an Optional"));
         }
         return call(() -> constructor.newInstance(parts));
+    }
+
+    @Override
+    public int versionNeededBy(Object value) {
+        List<Object> parts = written(value);
+        int needed = since;
+        for (int i = 0; i < parts.size(); i++) {
+            Component component = components.get(i);
+            needed = Math.max(needed, Math.max(component.since, component.format.versionNeededBy(parts.get(i))));
+        }
+        return needed;
+    }
+
+    @Override
+    public Schema schema() {
+        return new Schema(
+                Schema.Kind.RECORD,
+                toString(),
+                components.stream()
+                        .map(one -> new Schema.Part(one.accessor.getName(), one.format.schema()))
+                        .toList());
     }
 
     private interface Call {

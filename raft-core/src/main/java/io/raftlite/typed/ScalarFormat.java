@@ -1,5 +1,6 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -11,11 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.YearMonth;
+import java.time.ZonedDateTime;
+import java.util.Currency;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Function;
 
 /**
  * Encodes a type without components, such as a number or a text. Numbers are written as {@link DataOutputStream} does
@@ -24,6 +30,10 @@ import java.util.function.Function;
 final class ScalarFormat<T> implements ValueFormat {
     private interface Writer<T> {
         void write(DataOutputStream out, T value) throws IOException;
+    }
+
+    private interface Parser<T> {
+        T parse(String text) throws IOException;
     }
 
     private interface Reader<T> {
@@ -59,6 +69,12 @@ final class ScalarFormat<T> implements ValueFormat {
         text(Instant.class, Optional.empty(), Instant::parse);
         text(Duration.class, Optional.empty(), Duration::parse);
         text(LocalDate.class, Optional.empty(), LocalDate::parse);
+        text(LocalTime.class, Optional.empty(), LocalTime::parse);
+        text(LocalDateTime.class, Optional.empty(), LocalDateTime::parse);
+        text(OffsetDateTime.class, Optional.empty(), OffsetDateTime::parse);
+        text(ZonedDateTime.class, Optional.empty(), ZonedTimes::parse);
+        text(YearMonth.class, Optional.empty(), ScalarFormat::parseYearMonth);
+        text(Currency.class, Optional.empty(), Currency::getInstance);
     }
 
     private final Class<T> type;
@@ -78,8 +94,14 @@ final class ScalarFormat<T> implements ValueFormat {
         ALL.put(type, ALL.get(object));
     }
 
-    private static <T> void text(Class<T> type, Optional<Object> defaultValue, Function<String, T> parser) {
-        add(type, defaultValue, (out, value) -> writeText(out, value.toString()), in -> parser.apply(readText(in)));
+    private static <T> void text(Class<T> type, Optional<Object> defaultValue, Parser<T> parser) {
+        add(type, defaultValue, (out, value) -> writeText(out, value.toString()), in -> parser.parse(readText(in)));
+    }
+
+    /** {@link YearMonth#parse} refuses what {@code toString} writes for a year above 9999. */
+    private static YearMonth parseYearMonth(String text) {
+        int dash = text.lastIndexOf('-');
+        return YearMonth.of(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
     }
 
     private static <T> void add(Class<T> type, Optional<Object> defaultValue, Writer<T> writer, Reader<T> reader) {
@@ -140,6 +162,12 @@ final class ScalarFormat<T> implements ValueFormat {
     @Override
     public Optional<Object> defaultValue() {
         return defaultValue;
+    }
+
+    @Override
+    public Schema schema() {
+        boolean isBinary = type != String.class && type.getPackageName().equals("java.lang");
+        return Schema.of(isBinary ? Schema.Kind.BINARY : Schema.Kind.TEXT, toString());
     }
 
     @Override

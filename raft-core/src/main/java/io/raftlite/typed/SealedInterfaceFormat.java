@@ -2,10 +2,13 @@ package io.raftlite.typed;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftlite.version.Schema;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface: the simple name of its record, then that record. */
@@ -15,17 +18,18 @@ final class SealedInterfaceFormat implements ValueFormat {
 
     SealedInterfaceFormat(Class<?> type, FormatResolver formats) {
         this.type = type;
-        add(type, formats);
+        add(type, formats, new HashSet<>());
     }
 
-    private void add(Class<?> some, FormatResolver formats) {
+    private void add(Class<?> some, FormatResolver formats, Set<Class<?>> seen) {
+        FormatResolver.refuseSince(some);
         for (Class<?> one : some.getPermittedSubclasses()) {
             if (one.isInterface() && one.isSealed()) {
-                add(one, formats);
+                add(one, formats, seen);
             } else if (!one.isRecord()) {
                 throw new IllegalArgumentException(one.getName() + " must be a record, because it is a "
                         + type.getSimpleName() + " that is turned into bytes");
-            } else if (records.put(one.getSimpleName(), formats.of(one)) != null) {
+            } else if (seen.add(one) && records.put(one.getSimpleName(), formats.of(one)) != null) {
                 throw new IllegalArgumentException(
                         type.getSimpleName() + " has two records with the name " + one.getSimpleName());
             }
@@ -49,6 +53,22 @@ final class SealedInterfaceFormat implements ValueFormat {
                     + "', only " + String.join(", ", records.keySet()));
         }
         return format.read(in);
+    }
+
+    @Override
+    public int versionNeededBy(Object value) {
+        String name = value.getClass().getSimpleName();
+        return requireNonNull(records.get(name), name).versionNeededBy(value);
+    }
+
+    @Override
+    public Schema schema() {
+        return new Schema(
+                Schema.Kind.CHOICE,
+                toString(),
+                records.entrySet().stream()
+                        .map(one -> new Schema.Part(one.getKey(), one.getValue().schema()))
+                        .toList());
     }
 
     @Override

@@ -4,12 +4,15 @@ import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
+import io.raftlite.version.Schema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class TypedMachine<C, R, S> implements StateMachine {
     private final Codec<C> commands;
     private final Codec<R> results;
-    private final Type stateType;
     private final Codec<S> canonicalStates;
     private @Nullable Codec<S> states;
     private long index;
@@ -45,11 +47,15 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
 
     /** @throws IllegalArgumentException if a type cannot be turned into bytes */
     protected TypedMachine() {
+        this(new Adapter<?, ?>[0]);
+    }
+
+    /** Creates a machine whose types contain classes that {@link Codec} does not know. */
+    protected TypedMachine(Adapter<?, ?>... adapters) {
         Type[] types = types(getClass());
-        this.commands = Codec.of(types[0]);
-        this.results = Codec.of(types[1]);
-        this.stateType = types[2];
-        this.canonicalStates = new Codec<>(stateType, EncodingPurpose.COMPARISON, null);
+        this.commands = Codec.of(types[0], adapters);
+        this.results = Codec.of(types[1], adapters);
+        this.canonicalStates = new Codec<>(types[2], List.of(adapters), EncodingPurpose.COMPARISON, null);
     }
 
     private static Type[] types(Class<?> machine) {
@@ -159,6 +165,41 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         return results;
     }
 
+    /**
+     * For this library only: returns the names and types of a machine's commands, results and state. Every member calls this at its start.
+     *
+     * @throws IllegalArgumentException if the machine is a proxy, or has a {@link Since} that it does not declare
+     */
+    public static Schema schemaOf(TypedMachine<?, ?, ?> machine) {
+        return new Schema(
+                Schema.Kind.CHOICE,
+                "",
+                List.of(
+                        machine.part("the command", machine.commands()),
+                        machine.part("the result", machine.results),
+                        machine.part("the state", machine.canonicalStates)));
+    }
+
+    private Schema.Part part(String name, Codec<?> codec) {
+        int since = codec.newest().version();
+        Optional<Versions> declared = declaredVersions();
+        if (since > declared.map(Versions::latest).orElse(0)) {
+            throw new IllegalArgumentException(codec.newest().name() + " has @Since(" + since + "), but "
+                    + getClass().getName()
+                    + declared.map(own -> " declares versions only up to " + own.latest())
+                            .orElse(" declares no versions")
+                    + ": let declaredVersions() return Optional.of(new Versions("
+                    + declared.map(Versions::existing).orElse(1) + ", " + since + "))");
+        }
+        return new Schema.Part(name, codec.schema());
+    }
+
+    /** Returns the highest {@link Since} in a command. It decodes the command only if its type has such an annotation. */
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return commands.versionNeededBy(command);
+    }
+
     @Override
     public final void validate(ByteBuffer command) {
         var unused = commands.decode(command);
@@ -264,7 +305,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
      */
     private Codec<S> states() {
         if (states == null) {
-            states = new Codec<>(stateType, EncodingPurpose.SNAPSHOT, prototype());
+            states = canonicalStates.forSnapshots(prototype());
         }
         return states;
     }

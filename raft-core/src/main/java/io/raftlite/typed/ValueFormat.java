@@ -1,8 +1,10 @@
 package io.raftlite.typed;
 
+import io.raftlite.version.Schema;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Writes and reads the values of one type. Its {@code toString} is the name of the type. */
@@ -28,4 +30,16 @@ interface ValueFormat {
     default Optional<Object> defaultValue() {
         return Optional.empty();
     }
+
+    /** Returns whether a value is the {@link #defaultValue}. */
+    default boolean isDefault(Object value) {
+        return Objects.deepEquals(defaultValue().orElse(null), value);
+    }
+
+    /** Returns the highest {@link Since} in the bytes of a value; 1 if there is none. */
+    default int versionNeededBy(Object value) {
+        return 1;
+    }
+
+    Schema schema();
 }

@@ -85,7 +85,8 @@ final class MachineHarness {
         ByteBuffer result;
         try {
             result = Objects.requireNonNull(
-                    machine.apply(new ApplyContext(step.index, step.timeMillis, 1), readOnly(command)), "no answer, not even an empty one");
+                    machine.apply(new ApplyContext(step.index, step.timeMillis, 1), readOnly(command)),
+                    "no answer, not even an empty one");
         } catch (SimulationException broken) {
             throw broken;
         } catch (RuntimeException failure) {

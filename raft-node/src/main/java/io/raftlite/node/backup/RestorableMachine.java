@@ -70,7 +70,7 @@ public final class RestorableMachine implements StateMachine {
     public RestorableMachine(String node, StateMachine machine, Path directory, boolean isInMemory) {
         if (machine instanceof TypedMachine<?, ?, ?> typed) {
             // Refuses a proxy.
-            var unused = typed.commands();
+            var unused = TypedMachine.schemaOf(typed);
         }
         this.node = node;
         this.machine = machine;

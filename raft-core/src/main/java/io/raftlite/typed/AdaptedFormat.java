@@ -1,0 +1,54 @@
+package io.raftlite.typed;
+
+import io.raftlite.version.Schema;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Encodes the type of an {@link Adapter} as its stored type. */
+@SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type.
+record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements ValueFormat {
+    private Object toStored(Object value) {
+        return FormatResolver.require(adapter.toStored().apply((T) value), "the result of an adapter");
+    }
+
+    private Object fromStored(Object value) {
+        return FormatResolver.require(adapter.fromStored().apply((S) value), "the result of an adapter");
+    }
+
+    @Override
+    public void write(Object value, DataOutputStream out) throws IOException {
+        stored.write(toStored(value), out);
+    }
+
+    @Override
+    public Object read(DataInputStream in) throws IOException {
+        return fromStored(stored.read(in));
+    }
+
+    @Override
+    public Optional<Object> defaultValue() {
+        return stored.defaultValue().map(this::fromStored);
+    }
+
+    @Override
+    public boolean isDefault(Object value) {
+        return stored.isDefault(toStored(value));
+    }
+
+    @Override
+    public int versionNeededBy(Object value) {
+        return stored.versionNeededBy(toStored(value));
+    }
+
+    @Override
+    public Schema schema() {
+        return stored.schema();
+    }
+
+    @Override
+    public String toString() {
+        return adapter.type().getSimpleName();
+    }
+}

@@ -1,0 +1,22 @@
+package io.raftlite.typed;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Names the {@linkplain io.raftlite.replica.Versions version} that has added a record, a record component or an enum constant. A command of a
+ * {@link TypedMachine} that contains it, at any depth, enters the log only once the group has that version.
+ *
+ * <p>A component needs its version only if it, or a later component, is not empty; see {@link Codec}. In results and in the state, the
+ * annotation holds nothing back: use {@code entry.version()} there.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.TYPE, ElementType.RECORD_COMPONENT, ElementType.FIELD})
+public @interface Since {
+    /** Returns the version: from 1 to the latest one that the machine declares. */
+    int value();
+}
