@@ -19,6 +19,7 @@ import io.raftlite.client.admin.NodeRepair;
 import io.raftlite.client.admin.PlacementRequests;
 import io.raftlite.client.admin.RecoveryRequests;
 import io.raftlite.client.admin.StatusCollector;
+import io.raftlite.client.admin.VersionChanges;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.ZoneFindings;
 import io.raftlite.client.http.ClientRequest;
@@ -41,6 +42,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -322,6 +324,23 @@ public final class ClusterAdmin {
      */
     public Repair repair(String id, Duration wait, Consumer<String> steps) throws InterruptedException {
         return new NodeRepair(changes, id).execute(wait, steps);
+    }
+
+    /** Like {@link #raiseVersion(int)}, to the highest version that any member knows. It returns 1 for a program without versions. */
+    public int raiseVersion() {
+        VersionChanges versions = new VersionChanges(cluster);
+        return versions.raise(versions.read(), OptionalInt.empty());
+    }
+
+    /**
+     * Raises the replicated version of the group, unless it has at least this one, and returns the version in force. It can be repeated, but
+     * not undone: a release that does not know the version can no longer run the group. With groups, it needs the client of one.
+     *
+     * @throws Refused with the code {@code conflict} if a member does not know the version, or does not respond; the message names it
+     */
+    public int raiseVersion(int version) {
+        VersionChanges versions = new VersionChanges(cluster);
+        return versions.raise(versions.read(), OptionalInt.of(version));
     }
 
     /** Transfers leadership to the best suited member, and returns the new leader. */

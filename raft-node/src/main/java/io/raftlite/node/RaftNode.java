@@ -27,6 +27,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.VersionStatus;
 import io.raftlite.typed.TypedMachine;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
@@ -289,6 +290,9 @@ public final class RaftNode implements ServedNode, AutoCloseable {
      *
      * <p>The first call waits for the members' responses, for two seconds at most; later calls never block. Nor does a first call
      * from the state machine or on an I/O thread of Undertow, which returns 1: use {@link #fetchCommonVersion} there.
+     *
+     * <p>If the state machine {@linkplain StateMachine#declaredVersions declares versions}, the result is never below the version in force.
+     * On the thread of the state machine it is exactly that version, so it is the same at every member.
      */
     public int commonVersion() {
         return group.commonVersion();
@@ -301,6 +305,22 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Override
     public CompletableFuture<Integer> fetchCommonVersion() {
         return group.fetchCommonVersion();
+    }
+
+    /**
+     * Raises the {@linkplain io.raftlite.replica.Versions version of the group}, from any member; completes when the group has at least that
+     * version. It may be repeated, but not undone: a release that does not know the version can no longer run the group.
+     *
+     * <p>The leader asks every member first. If one is behind or down, the future fails with {@code Rejected} and the reason {@code CONFLICT},
+     * and the message names it. Other failures are those of {@link #submit(ByteBuffer)}.
+     */
+    public CompletableFuture<Applied> raiseVersion(int version) {
+        return group.raiseVersion(version);
+    }
+
+    /** Returns the version of the group at this member; empty if the state machine declares none. Never blocks. */
+    public Optional<VersionStatus> versionStatus() {
+        return group.engine().versionStatus();
     }
 
     /**

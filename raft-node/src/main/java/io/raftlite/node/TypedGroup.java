@@ -89,4 +89,9 @@ public final class TypedGroup<C, R> {
     public CompletableFuture<Integer> commonVersion() {
         return groups.of(name).commonVersion();
     }
+
+    /** Raises the version of the group, like {@link RaftNode#raiseVersion}. */
+    public CompletableFuture<Void> raiseVersion(int version) {
+        return groups.of(name).raiseVersion(version);
+    }
 }

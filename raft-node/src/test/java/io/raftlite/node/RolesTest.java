@@ -81,12 +81,12 @@ class RolesTest {
               DELETE /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/locks/{name}
             tenant admin
               GET G/api/v1/clients G/api/v1/backup /groups/orders/api/v1/leases
-              POST G/api/v1/members G/api/v1/transfer G/api/v1/snapshot G/api/v1/restore
+              POST G/api/v1/members G/api/v1/members/upgrade G/api/v1/transfer G/api/v1/snapshot G/api/v1/restore
               DELETE /groups/orders/api/v1/leases
             prefix read write admin
               GET / /openapi.json /metrics /groups /api/v1/groups /api/v1/groups/{group} /api/v1/drain /api/v1/overview
             admin
-              GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery
+              GET G/api/v1/log G/api/v1/diagnosis /api/v1/recovery /api/v1/versions/{groups}
               PUT /api/v1/groups/{group} /api/v1/drain
               POST G/api/v1/log /api/v1/groups/{group} /api/v1/restore/{group} /api/v1/recover /api/v1/recovery
               DELETE /api/v1/groups/{group} /api/v1/leftovers/{group} /api/v1/damaged/{group} /api/v1/trash/{group} /api/v1/drain

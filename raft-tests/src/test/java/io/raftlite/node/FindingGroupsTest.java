@@ -95,6 +95,7 @@ class FindingGroupsTest {
                             "/openapi.json",
                             "/api/v1/drain",
                             "/api/v1/overview",
+                            "/api/v1/versions/{groups}",
                             "/api/v1/recover",
                             "/api/v1/recovery",
                             "/groups",

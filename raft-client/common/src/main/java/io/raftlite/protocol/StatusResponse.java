@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param store empty unless the state machine is the key-value store
  * @param restoreLimitBytes the maximum size of a backup, at a node that would keep it in its heap
  * @param commandLevel the version of the commands that the state machine knows
+ * @param versions empty if the state machine declares none, and before release 1.6
  * @param givesUp the ids of the lost nodes in the plan whose restart the node awaits
  * @param bootstrap {@code majority} or {@code all}; empty for a node that joins, in a run-time group, and before release 1.5
  * @param forwards whether the node {@linkplain Forwarding forwards} requests to other members
@@ -59,6 +60,7 @@ public record StatusResponse(
         @Omitted OptionalLong restoreLimitBytes,
         boolean database,
         OptionalLong commandLevel,
+        @Omitted Optional<VersionInfo> versions,
         @Omitted Optional<Restoring> restoring,
         Security security,
         Optional<String> halted,

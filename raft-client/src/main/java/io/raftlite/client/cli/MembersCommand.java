@@ -4,6 +4,8 @@ import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Members;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Repair;
+import io.raftlite.client.admin.VersionChanges;
+import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +40,7 @@ final class MembersCommand extends Subcommand {
         if (members.leader().isEmpty()) {
             context.note("note: there is no leader now; this is the member list of one node");
         }
-        MembersView.print(context, members, context.admin().status());
+        MembersView.print(context, members, new VersionChanges(context.admin().requests()).survey());
         return ExitCode.DONE;
     }
 
@@ -223,6 +226,49 @@ final class MembersCommand extends Subcommand {
                 done,
                 List.of("repaired " + id + groups + "; " + whole + " tolerates "
                         + (done.tolerates() == 0 ? "no failure" : DisplayText.count(done.tolerates(), "failure"))));
+        return ExitCode.DONE;
+    }
+
+    @Command(
+            name = "upgrade",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Raises the version of the program's rules, once every member knows it; on nodes with several groups, in each of them. This ends the way back to older releases. Asks first.")
+    int upgrade(
+            @Option(names = "--to", paramLabel = "N", description = "the version [the highest that any member knows]")
+                    @Nullable
+                    Integer to)
+            throws IOException, InterruptedException {
+        if (to != null && to < 1) {
+            throw new UsageException("--to " + to + " is no version", "give 1 or more, or leave it out");
+        }
+        confirm("Raise " + (root().group().isEmpty() ? "the whole cluster" : "the group " + root().group()) + " to "
+                + (to == null ? "the latest version" : "version " + to)
+                + "? This ends the way back to older releases.");
+        OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
+        return AllGroups.run(
+                context(),
+                group -> !group.isCatalog(),
+                AllGroups.CONCURRENCY,
+                (group, one) -> raise(one, wanted, !group.isEmpty()));
+    }
+
+    private static int raise(CommandContext context, OptionalInt wanted, boolean isOneOfAll) {
+        record Raised(long before, long inForce) {}
+        VersionChanges changes = new VersionChanges(context.admin().requests());
+        GroupVersions versions = changes.read();
+        if (versions.latest() == 0 && (isOneOfAll || wanted.isEmpty())) {
+            context.print(new Raised(1, 1), List.of("no member that responds declares versions; nothing was done"));
+            return ExitCode.DONE;
+        }
+        Raised raised = new Raised(Math.max(1, versions.inForce()), changes.raise(versions, wanted));
+        context.print(
+                raised,
+                List.of(
+                        raised.inForce == raised.before
+                                ? "version " + raised.inForce + " is in force already"
+                                : "raised the version from " + raised.before + " to " + raised.inForce
+                                        + "; there is no way back to a release that does not know it"));
         return ExitCode.DONE;
     }
 

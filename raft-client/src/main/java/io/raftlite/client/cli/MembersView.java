@@ -6,13 +6,16 @@ import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.Members;
 import io.raftlite.client.Members.Member;
 import io.raftlite.client.NodeStatus;
+import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.NodeStatuses;
+import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import io.raftlite.health.GroupHealth;
 import io.raftlite.health.MemberHealth;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -25,25 +28,30 @@ final class MembersView {
         Map<String, MemberHealth> states =
                 context.isJson() ? new HashMap<>() : states(context.admin().status());
         states.values().removeIf(state -> !MemberLists.outlastsChange(state));
-        print(context, members, MemberLists.health(members, states), Map.of());
+        print(context, members, MemberLists.health(members, states), Map.of(), new GroupVersions(List.of(), false));
     }
 
-    static void print(CommandContext context, Members members, ClusterStatus status) {
+    static void print(CommandContext context, Members members, Survey survey) {
+        ClusterStatus status = survey.status();
         Map<String, String> releases = status.nodes().stream()
                 .filter(node -> !node.version().isEmpty())
                 .collect(Collectors.toMap(NodeStatus::id, NodeStatus::version, (one, same) -> one));
-        print(context, members, MemberLists.health(members, states(status)), releases);
+        print(context, members, MemberLists.health(members, states(status)), releases, survey.versions());
     }
 
     /** @param releases the known versions, by member id; if there are none, the column is omitted */
     private static void print(
-            CommandContext context, Members members, GroupHealth health, Map<String, String> releases) {
+            CommandContext context,
+            Members members,
+            GroupHealth health,
+            Map<String, String> releases,
+            GroupVersions versions) {
         if (context.isJson()) {
-            context.print(releases.isEmpty() ? members.json() : json(members, releases));
+            context.print(releases.isEmpty() ? members.json() : json(members, releases, versions));
             return;
         }
         boolean hasIds = !members.areKnownByAddress();
-        Table table = new Table(hasIds ? "ID" : "URL", "NAME", "URL", "KIND", "LAG", "STATE", "VERSION");
+        Table table = new Table(hasIds ? "ID" : "URL", "NAME", "URL", "KIND", "LAG", "STATE", "VERSION", "KNOWS");
         for (Member member : members.all()) {
             String name = member.name().equals(member.id()) && !hasIds ? "-" : member.name();
             Object lag = member.lag().isPresent() ? member.lag().getAsLong() : "-";
@@ -56,7 +64,10 @@ final class MembersView {
                     state(
                             member,
                             health.members().get(members.all().indexOf(member)).state()),
-                    releases.getOrDefault(member.id(), "-"));
+                    releases.getOrDefault(member.id(), "-"),
+                    versions.knownBy(member.id())
+                            .map(known -> known == 0 ? "none" : known.toString())
+                            .orElse("-"));
         }
         if (!hasIds) {
             table.remove("URL");
@@ -64,9 +75,13 @@ final class MembersView {
         if (releases.isEmpty()) {
             table.remove("VERSION");
         }
+        if (!versions.areSeveral()) {
+            table.remove("KNOWS");
+        }
         context.print(table);
         if (context.format() == CommandContext.Format.text) {
-            context.print(summary(members, health));
+            context.print(summary(members, health)
+                    + (versions.areSeveral() ? "; version " + versions.inForce() + " is in force" : ""));
         }
     }
 
@@ -76,10 +91,16 @@ final class MembersView {
         return states;
     }
 
-    private static String json(Members members, Map<String, String> releases) {
+    private static String json(Members members, Map<String, String> releases, GroupVersions versions) {
         JsonObject json = JsonParser.parseString(members.json()).getAsJsonObject();
         for (JsonObject member : Json.objects(json, "members")) {
             member.addProperty("version", releases.get(member.get("id").getAsString()));
+            versions.knownBy(member.get("id").getAsString())
+                    .filter(known -> known > 0)
+                    .ifPresent(known -> member.addProperty("knowsVersion", known));
+        }
+        if (versions.inForce() > 0) {
+            json.addProperty("versionInForce", versions.inForce());
         }
         return json.toString();
     }

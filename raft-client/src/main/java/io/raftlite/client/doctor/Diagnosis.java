@@ -57,6 +57,7 @@ public final class Diagnosis {
     private final List<Finding> findings = new ArrayList<>();
     private final GroupState state;
     private final QuorumState quorum;
+    private final GroupVersions versions;
 
     private Diagnosis(
             ClusterStatus status,
@@ -76,6 +77,7 @@ public final class Diagnosis {
         this.members = members;
         this.state = new GroupState(status, reports, members);
         this.quorum = state.quorum();
+        this.versions = GroupVersions.of(status, reports);
         examineQuorum();
         if (!awaitingRestart.isEmpty()) {
             // These nodes look lost or foreign until then, and the advice for that would give up their data.
@@ -424,7 +426,8 @@ public final class Diagnosis {
                         name(node) + " has halted: " + haltReason(node),
                         awaitsSpace(node)
                                 ? "free space on its disk; it then resumes by itself"
-                                : "fix the cause, and restart it; its log has more");
+                                : versions.adviceIfTooOld(node.id())
+                                        .orElse("fix the cause, and restart it; its log has more"));
             case NOT_OPENED, DISTANT, DOWN -> {
                 adviseSilent(node, own);
                 examineRefusal(node);
@@ -572,6 +575,8 @@ public final class Diagnosis {
             findings.addAll(NodeFindings.ofMachines(reports));
         }
         examineConfiguration();
+        // The same advice lets the findings of many groups be merged.
+        findings.addAll(versions.findings((groupContext.isPresent() ? new MemberAdvice("") : change).upgrade()));
         if (groupContext.isEmpty()) {
             findings.addAll(NodeFindings.ofFounders(reports));
             SecurityFindings.findings(reports, Instant.now()).stream()

@@ -151,4 +151,8 @@ public record MemberAdvice(String group) {
                         "RaftClient.group(\"" + group + "\").admin()." + call,
                         "raft-client --group " + group + " members" + words);
     }
+
+    Advice upgrade() {
+        return advice("raiseVersion()", " upgrade");
+    }
 }

@@ -8,4 +8,8 @@ public record Survey(StatusAggregator aggregator, ClusterStatus status) {
     GroupState state() {
         return new GroupState(status, aggregator.reports(), aggregator.members());
     }
+
+    public GroupVersions versions() {
+        return GroupVersions.of(status, aggregator.reports());
+    }
 }

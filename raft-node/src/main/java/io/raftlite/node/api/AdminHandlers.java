@@ -22,6 +22,8 @@ import io.raftlite.node.http.Problem;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.MembersResponse;
 import io.raftlite.protocol.TransferResponse;
+import io.raftlite.protocol.UpgradeResponse;
+import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +49,8 @@ public final class AdminHandlers {
     private static final List<String> VOTE_CHANGES = List.of("promote", "demote");
     private static final Map<String, RepairStep.Kind> REPAIR_STEPS =
             Map.of("bar", RepairStep.Kind.BAR, "readmit", RepairStep.Kind.READMIT);
+    private static final String UPGRADE_FORM =
+            "the body must be a JSON object like {\"to\":2}, with a version of 1 or more";
     private static final String TRANSFER_FORM = "the body must be a JSON object like {\"to\":\"B\"}, or {}";
 
     private final ServedNode node;
@@ -129,6 +133,22 @@ public final class AdminHandlers {
                                 && !status.configuration().isJoint(),
                         timeout)
                 .thenApply(status -> configuration());
+    }
+
+    CompletableFuture<ApiResponse> upgrade(ApiRequest request) {
+        long to = JsonBody.parse(request.body(), UPGRADE_FORM, Map.of("to", JsonBody.Kind.NUMBER))
+                .requireNumber("to");
+        if (to < 1 || to > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(UPGRADE_FORM);
+        }
+        return gateway.write(request, () -> node.calls()
+                .raiseVersion((int) to)
+                .thenCompose(risen -> node.await(status -> versionInForce() >= to, timeout))
+                .thenApply(status -> ApiResponse.json(new UpgradeResponse(Math.max(to, versionInForce())))));
+    }
+
+    private long versionInForce() {
+        return node.report().versions().map(VersionInfo::inForce).orElse(1L);
     }
 
     CompletableFuture<ApiResponse> transfer(ApiRequest request) {

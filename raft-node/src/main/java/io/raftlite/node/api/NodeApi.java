@@ -12,6 +12,7 @@ import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.ClusterResponse;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.UpgradeResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.nio.file.Path;
@@ -101,6 +102,7 @@ public final class NodeApi implements HttpHandler {
                         Parameter.LAST_EVENT_ID),
                 new Route(Permission.READ, "GET", "/api/v1/members", admin::members),
                 new Route(Permission.ADMIN, "POST", "/api/v1/members", admin::changeMembers, Parameter.FORWARD),
+                new Route(Permission.ADMIN, "POST", UpgradeResponse.PATH, admin::upgrade, Parameter.FORWARD),
                 new Route(Permission.ADMIN, "POST", "/api/v1/transfer", admin::transfer, Parameter.FORWARD),
                 new Route(Permission.WRITE, "POST", "/api/v1/sessions", admin::register, Parameter.FORWARD),
                 new Route(Permission.ADMIN, "POST", "/api/v1/snapshot", admin::snapshot),

@@ -5,6 +5,7 @@ import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.protocol.VersionInfo;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,7 @@ public interface NodeReport {
 
     Duration electionTimeout();
 
-    /** Returns what members must have in common to compare their digests: the release, and the form of the state. */
+    /** Returns what members must have in common to compare their digests: the release, the version of the program, and the form of the state. */
     String digestVersion();
 
     /** Returns everything that the node says about itself in its status; reads the disk. */
@@ -46,6 +47,9 @@ public interface NodeReport {
 
     /** Returns what is wrong with this member, the worst first; reads the disk. */
     List<StatusResponse.Condition> conditions();
+
+    /** Returns the version of the group; empty if the state machine declares none. Cheap. */
+    Optional<VersionInfo> versions();
 
     boolean isDiskFull();
 

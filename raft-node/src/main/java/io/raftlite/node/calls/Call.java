@@ -118,6 +118,19 @@ public sealed interface Call {
         }
     }
 
+    /** Raises the version of the group. A leader before release 1.6 does not know this call. */
+    record Raise(int version) implements Call {
+        @Override
+        public void execute(Replica replica, CompletableFuture<Applied> result) {
+            replica.raiseVersion(version, result);
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return true;
+        }
+    }
+
     /** Asks this node for the owner of a session. */
     record Owner(long session) implements Call {
         @Override

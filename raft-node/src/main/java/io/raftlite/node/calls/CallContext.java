@@ -25,6 +25,11 @@ public interface CallContext {
         return true;
     }
 
+    /** Returns the version of the group, as far as this node knows. */
+    default int versionInForce() {
+        return 1;
+    }
+
     /** Takes a step of a repair at this node's own replica. It is no {@link Call}, because earlier releases would not know its kind. */
     default CompletableFuture<Applied> repair(RepairStep step) {
         return CompletableFuture.failedFuture(new RaftException.NotLeader(NodeId.NONE));

@@ -31,6 +31,7 @@ import java.util.function.Function;
  *          2 a command with a key: text key, its bytes
  *          6 a command with a key of a client: u64 owner, text key, its bytes
  *          7 jump to a higher index and time: u64 index, u64 log time
+ *          8 raise the version of the group: u32 version
  *   result 0 done, 1 done before: u64 index, u64 term, result
  *          2 not the leader: id of the leader, empty if it is not known
  *          3 overloaded, 5 outcome unknown, 6 node stopped: message
@@ -56,6 +57,7 @@ public final class CallReader {
     static final int TRANSFER = 5;
     static final int OWNED_KEY = 6;
     static final int JUMP = 7;
+    static final int RAISE = 8;
 
     static final int DONE = 0;
     static final int REPLAYED = 1;
@@ -150,6 +152,7 @@ public final class CallReader {
             case REGISTER -> new Call.Register(frame.hasRemaining() ? frame.getLong() : SessionOwners.ANYBODY);
             case CHANGE -> new Call.Change(change(frame));
             case JUMP -> new Call.Jump(frame.getLong(), frame.getLong());
+            case RAISE -> new Call.Raise(frame.getInt());
             case TRANSFER -> new Call.Transfer(new NodeId(rest(frame)));
             default -> throw new IllegalArgumentException("its kind " + kind + " is unknown");
         };

@@ -48,6 +48,8 @@ public final class CallWriter {
             change.steps().forEach(step -> step(out, step));
         } else if (call instanceof Call.Transfer transfer) {
             out.writeByte(CallReader.TRANSFER).writeUtf8(transfer.target().value());
+        } else if (call instanceof Call.Raise raise) {
+            out.writeByte(CallReader.RAISE).writeInt(raise.version());
         } else if (call instanceof Call.Jump jump) {
             out.writeByte(CallReader.JUMP).writeLong(jump.index()).writeLong(jump.timeMillis());
         } else {

@@ -274,6 +274,17 @@ public final class Calls implements AutoCloseable {
         return call(others, new Call.Jump(index, timeMillis), false);
     }
 
+    /** Raises the version of the group, unless it has that version already; this node may apply the rise later. */
+    public CompletableFuture<Applied> raiseVersion(int version) {
+        if (version > context.versionInForce()) {
+            return call(others, new Call.Raise(version), false);
+        }
+        // The version never falls, so this needs no leader, which may be too old for the call.
+        Status status = context.status();
+        return CompletableFuture.completedFuture(
+                new Applied(ByteBuffer.allocate(0), status.commitIndex(), status.term()));
+    }
+
     /** Opens a session that no client with a token can use. */
     public CompletableFuture<Applied> register() {
         return call(others, new Call.Register(SessionOwners.PROGRAM), false);

@@ -24,6 +24,7 @@ import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.GroupsResponse.GroupDetails;
 import io.raftlite.protocol.GroupsResponse.NodeDetails;
 import io.raftlite.protocol.StatusResponse.Condition;
+import io.raftlite.protocol.VersionsResponse;
 import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -115,6 +116,20 @@ public final class GroupLocator {
                         disk.stream()
                                 .mapToLong(DiskBudget.Report::availableBytes)
                                 .findAny())));
+    }
+
+    /** Returns the versions that this node knows for some groups. */
+    VersionsResponse versions(List<String> names) {
+        return new VersionsResponse(names.stream()
+                .distinct()
+                .flatMap(name -> versions(name).stream())
+                .toList());
+    }
+
+    private Optional<VersionsResponse.Group> versions(String name) {
+        return groups.find(name)
+                .map(group -> new VersionsResponse.Group(
+                        name, group.status().self().value(), group.report().versions()));
     }
 
     /** Adds which nodes are down or drained. It asks them, because a follower does not notice the end of another follower. */

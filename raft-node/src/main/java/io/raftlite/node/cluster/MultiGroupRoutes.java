@@ -44,6 +44,7 @@ import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
+import io.raftlite.protocol.VersionsResponse;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -125,6 +126,14 @@ public final class MultiGroupRoutes implements ResponseContext {
                 new Route(Permission.READ, "GET", "/groups", this::list, Parameter.ALL, Parameter.DETAILS),
                 new Route(Permission.READ, "GET", OverviewResponse.PATH, request -> survey.overview()
                         .thenApply(ApiResponse::json)),
+                new Route(
+                        Permission.ADMIN,
+                        "GET",
+                        VersionsResponse.PATH + "{groups}",
+                        request -> CompletableFuture.supplyAsync(
+                                () -> ApiResponse.json(locator.versions(
+                                        List.of(request.lastOfPath().split(",", -1)))),
+                                host.background())),
                 new Route(Permission.READ, "GET", "/metrics", this::metrics),
                 new Route(Permission.NOTHING, "GET", "/livez", request -> completedFuture(liveness())),
                 new Route(
@@ -152,6 +161,7 @@ public final class MultiGroupRoutes implements ResponseContext {
                 ResponseWriter.send(exchange, Problem.NO_SUCH_PATH.response(NO_KINDS, this));
             } else if (isOfCatalog
                     || paths.contains(exchange.getRelativePath())
+                    || exchange.getRelativePath().startsWith(VersionsResponse.PATH)
                     || exchange.getRelativePath().startsWith(LEFTOVERS)
                     || exchange.getRelativePath().startsWith(DAMAGED)
                     || exchange.getRelativePath().startsWith(TRASH)) {

@@ -31,6 +31,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
+import io.raftlite.replica.VersionStatus;
 import io.undertow.server.HttpHandler;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -79,6 +80,7 @@ public final class Engine implements ReplicaInternals {
     private final Replica replica;
     private final NodeStateMachine machine;
     private final BudgetShares shares;
+    private final VersionChecks versions;
     private final boolean isCatalog;
     private long persistedCommitIndex;
     private boolean defersSnapshots;
@@ -139,6 +141,7 @@ public final class Engine implements ReplicaInternals {
         this.replica = member.replica();
         this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), host.background());
+        this.versions = new VersionChecks(this, machine, host.peerVersions());
         // The loop starts last, because its steps use all fields.
         start(isOnlyFounder);
     }
@@ -178,6 +181,7 @@ public final class Engine implements ReplicaInternals {
     }
 
     private void start(boolean isOnlyFounder) {
+        replica.pollVersionsWith(versions);
         bootstrap.start(member.bootstrap());
         replica.useBackupIndex(machine.restorable()::backupIndex);
         replica.limitPriority(priorityLimit());
@@ -204,6 +208,15 @@ public final class Engine implements ReplicaInternals {
     /** See {@link Replica#lastKeyHashes}. */
     public ByteBuffer lastKeyHashes(int limit) {
         return replica.lastKeyHashes(limit);
+    }
+
+    /** See {@link Replica#versionStatus}. */
+    public Optional<VersionStatus> versionStatus() {
+        return replica.versionStatus();
+    }
+
+    VersionChecks versions() {
+        return versions;
     }
 
     public int priorityLimit() {

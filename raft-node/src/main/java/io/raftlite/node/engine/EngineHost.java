@@ -3,6 +3,7 @@ package io.raftlite.node.engine;
 import io.raftlite.Bootstrap;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.http.Identity;
+import io.raftlite.node.members.PeerVersions;
 import io.raftlite.node.memory.StateMemory;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
@@ -48,6 +49,8 @@ public interface EngineHost {
     StateMemory memory();
 
     DiskBudget diskBudget();
+
+    PeerVersions peerVersions();
 
     /** Returns what counts the large databases that are being copied for other members. */
     Semaphore copySlots();

@@ -31,6 +31,7 @@ import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Replica;
+import io.raftlite.replica.VersionStatus;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -271,7 +272,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
         moves.seek(change);
         return moves.isApplied(change)
                 ? engine.readNothing()
-                : guard.apply(change)
+                : CompletableFuture.allOf(guard.apply(change), engine.versions().requireKnownByAdded(change))
                         .thenCompose(passed -> moves.allowed(change))
                         .thenCompose(allowed -> engine.call(new Call.Change(allowed)::execute));
     }
@@ -279,6 +280,11 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
     /** Sets when reads that must be current fail at once, because they would wait in vain. The condition must be cheap. */
     public void refuseReadsWhile(BooleanSupplier condition) {
         refusesReads = condition;
+    }
+
+    @Override
+    public int versionInForce() {
+        return engine.versionStatus().map(VersionStatus::inForce).orElse(1);
     }
 
     @Override
@@ -304,6 +310,10 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
 
     @Override
     public CompletableFuture<List<CompletableFuture<Applied>>> send(NodeId leader, List<Call> calls) {
+        return engine.versions().forward(leader, calls, known -> sendKnown(leader, known));
+    }
+
+    private CompletableFuture<List<CompletableFuture<Applied>>> sendKnown(NodeId leader, List<Call> calls) {
         ByteBuffer body;
         try {
             body = CallWriter.calls(calls);
@@ -334,7 +344,7 @@ public final class NodeCalls implements CallContext, Callee, AutoCloseable {
                         + (cause == null ? "" : cause.getMessage()));
     }
 
-    private static List<CompletableFuture<Applied>> all(List<Call> calls, RaftException reason) {
+    static List<CompletableFuture<Applied>> all(List<Call> calls, RaftException reason) {
         return calls.stream()
                 .map(call -> CompletableFuture.<Applied>failedFuture(reason))
                 .toList();

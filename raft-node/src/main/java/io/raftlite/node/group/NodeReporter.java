@@ -27,6 +27,7 @@ import io.raftlite.node.storage.DiskUsage;
 import io.raftlite.protocol.ConditionCode;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
+import io.raftlite.protocol.VersionInfo;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -106,6 +107,7 @@ record NodeReporter(
                 restorable.heapLimitBytes(),
                 restorable.hasDatabase(),
                 OptionalLong.of(restorable.commandLevel()),
+                versions(),
                 restorable.progress(),
                 security(),
                 /* halted= */ detail(conditions, ConditionCode.HALTED),
@@ -203,6 +205,17 @@ record NodeReporter(
     public String digestVersion() {
         // Another version of the application may write the same state in another form.
         return Release.withApplication() + (machine.restorable().hasDatabase() ? " with a database" : "");
+    }
+
+    @Override
+    public Optional<VersionInfo> versions() {
+        return engine.versionStatus()
+                .map(own -> new VersionInfo(
+                        own.inForce(),
+                        own.declared().existing(),
+                        own.declared().latest(),
+                        own.hasRisen(),
+                        own.neededByTimer()));
     }
 
     @Override

@@ -147,7 +147,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
             hooks.publish(status);
             feed.afterStep(status);
         });
-        this.version = new CommonVersion(security.peers(), this::status, commandVersion);
+        this.version = new CommonVersion(security.peers(), this::status, commandVersion, callContext::versionInForce);
         this.versionCheck = new Lazy<>(() -> everySecond("the check of versions", version::mayRise, version::refresh));
         NodeReporter.started();
         closePartsOnStop();
@@ -292,7 +292,28 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
         return new ReadinessWaiter(engine, lifecycle, completer, conditions::caughtUp).await();
     }
 
+    /** Also waits a moment for this member to apply the rise, so that the caller sees the new version here. */
+    public CompletableFuture<Applied> raiseVersion(int to) {
+        CompletableFuture<Applied> result = new CompletableFuture<>();
+        var unused = calls.raiseVersion(to)
+                .thenCompose(risen -> await(
+                                status -> callContext.versionInForce() >= to,
+                                config.electionTimeout().multipliedBy(4))
+                        .thenApply(status -> result.complete(risen)))
+                .exceptionally(failure -> result.completeExceptionally(Calls.reason(failure)));
+        return completer.relay(result);
+    }
+
+    /** A state machine with versions must see the same at every member, and in a replay. */
+    private boolean isInVersionedMachine() {
+        return Thread.currentThread() == engine.runner().thread()
+                && engine.versionStatus().isPresent();
+    }
+
     public int commonVersion() {
+        if (isInVersionedMachine()) {
+            return callContext.versionInForce();
+        }
         var unused = versionCheck.get();
         boolean mayBlock = !NodeHost.isProtocolThread()
                 && Thread.currentThread() != engine.runner().thread();
@@ -301,7 +322,9 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
 
     @Override
     public CompletableFuture<Integer> fetchCommonVersion() {
-        return completer.relay(version.fetch(host.background()));
+        return isInVersionedMachine()
+                ? CompletableFuture.completedFuture(callContext.versionInForce())
+                : completer.relay(version.fetch(host.background()));
     }
 
     @Override

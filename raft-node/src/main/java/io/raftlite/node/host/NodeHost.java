@@ -25,6 +25,7 @@ import io.raftlite.node.engine.LogRateLimiter;
 import io.raftlite.node.engine.NodeBudgets;
 import io.raftlite.node.engine.PeriodicChecks;
 import io.raftlite.node.http.HttpServer;
+import io.raftlite.node.members.PeerVersions;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.node.memory.MemoryPlan.Part;
 import io.raftlite.node.memory.ResultFile;
@@ -89,6 +90,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
     private final Links links;
     private final SharedThreads workers;
     private final List<GroupScheduler> loops;
+    private final PeerVersions peerVersions;
     private final SharedThreads background;
     /** Separate from {@link #background}, so that blocking callbacks cannot starve the node's own tasks. */
     private final SharedThreads callbacks;
@@ -148,6 +150,7 @@ public final class NodeHost implements EngineHost, AutoCloseable {
                 config.inMemory() ? Optional.empty() : Optional.of(() -> DataDirectory.createUpload(config.data()));
         this.memory = new StateMemory(name, plan, new ResultFile(name, spool));
         plan.warning().ifPresent(warning -> logger.warn("{} [STATE] {}", name, warning));
+        this.peerVersions = new PeerVersions(security.peers(), background);
         this.checks = new PeriodicChecks(background);
         this.groupChecks = new GroupChecks(name, checks);
         this.drain = new LeadershipDrain(config, diskBudget, security.peers(), checks);
@@ -366,6 +369,11 @@ public final class NodeHost implements EngineHost, AutoCloseable {
     @Override
     public SharedThreads background() {
         return background;
+    }
+
+    @Override
+    public PeerVersions peerVersions() {
+        return peerVersions;
     }
 
     /** Returns what runs the callbacks of the application. */

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class CommonVersion {
     private final PeerApiClient peers;
     private final Supplier<Status> status;
     private final int own;
+    private final IntSupplier inForce;
     private final long sinceNanos = System.nanoTime();
     private final Map<String, Known> members = new HashMap<>();
     private volatile int common = FIRST;
@@ -49,20 +51,24 @@ public final class CommonVersion {
     private @Nullable CompletableFuture<Integer> fetch;
     private long fetchNanos;
 
-    /** @param own the version that this member knows */
-    public CommonVersion(PeerApiClient peers, Supplier<Status> status, int own) {
+    /**
+     * @param own the version that this member knows
+     * @param inForce returns the version of the group, below which no result is
+     */
+    public CommonVersion(PeerApiClient peers, Supplier<Status> status, int own, IntSupplier inForce) {
+        this.inForce = inForce;
         this.peers = peers;
         this.status = status;
         this.own = own;
     }
 
     public int get() {
-        return common;
+        return Math.max(common, inForce.getAsInt());
     }
 
-    /** Returns whether the result can be more than the first version, so that {@link #refresh} is of use. */
+    /** Returns whether the result can be more than the version in force, so that {@link #refresh} is of use. */
     public boolean mayRise() {
-        return own > FIRST;
+        return own > inForce.getAsInt();
     }
 
     /** Like {@link #get}, but the first call waits for a {@link #fetch}. */
@@ -73,19 +79,19 @@ public final class CommonVersion {
                     .join();
             hasAwaited = true;
         }
-        return common;
+        return get();
     }
 
     /** Asks each member itself, because the shared report of its process may still be in flight. Callers share a recent result. */
     public synchronized CompletableFuture<Integer> fetch(Executor background) {
         if (!mayRise()) {
-            return CompletableFuture.completedFuture(FIRST);
+            return CompletableFuture.completedFuture(get());
         }
         if (fetch == null || (fetch.isDone() && System.nanoTime() - fetchNanos >= FRESH_NANOS)) {
             fetchNanos = System.nanoTime();
             fetch = CompletableFuture.supplyAsync(() -> update((member, last) -> peers.tryStatus(member)), background);
         }
-        return fetch;
+        return fetch.thenApply(polled -> Math.max(polled, inForce.getAsInt()));
     }
 
     /** Asks the members, and returns the common version; blocks. */
@@ -107,7 +113,7 @@ public final class CommonVersion {
                 lowest = Math.min(lowest, latest.version);
             }
             common = (int) lowest;
-            return common;
+            return get();
         }
     }
 

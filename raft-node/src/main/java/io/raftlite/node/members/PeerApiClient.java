@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerApiClient implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(PeerApiClient.class);
     private static final MediaType JSON = MediaType.get("application/json");
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final int KEEP_ALIVE_SECONDS = 3;
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
     /**
@@ -82,6 +82,11 @@ public final class PeerApiClient implements AutoCloseable {
         /** Returns whether this is the problem document of a node, and not the response of a proxy or another server. */
         public boolean isOfNode() {
             return field("code").isPresent();
+        }
+
+        /** Returns the code of a problem document; empty for any other response. */
+        String code() {
+            return field("code").orElse("");
         }
 
         private Optional<String> field(String name) {

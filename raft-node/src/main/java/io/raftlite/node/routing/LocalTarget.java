@@ -68,4 +68,9 @@ record LocalTarget(ServedNode node) implements Target {
     public CompletableFuture<Integer> commonVersion() {
         return node.fetchCommonVersion();
     }
+
+    @Override
+    public CompletableFuture<Void> raiseVersion(int version) {
+        return node.calls().raiseVersion(version).thenAccept(risen -> {});
+    }
 }

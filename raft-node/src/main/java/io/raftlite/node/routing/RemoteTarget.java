@@ -10,12 +10,15 @@ import io.raftlite.http.PlainHttp;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.JsonTree;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ResponseContext;
 import io.raftlite.node.routing.RoutingClient.Received;
 import io.raftlite.protocol.CommandFrames;
 import io.raftlite.protocol.SessionWindow;
+import io.raftlite.protocol.UpgradeResponse;
+import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import io.undertow.util.StatusCodes;
@@ -101,6 +104,21 @@ record RemoteTarget(Supplier<RoutingClient> client, String address) implements T
                 .thenApply(response -> response.status() == Problem.NO_SUCH_PATH.status()
                         ? 1
                         : json(body(response)).get("commonVersion").getAsInt());
+    }
+
+    @Override
+    public CompletableFuture<Void> raiseVersion(int version) {
+        ByteBuffer request = StandardCharsets.UTF_8.encode(
+                new JsonBuilder().put("to", version).toString());
+        return client.get().send(post(UpgradeResponse.PATH, request)).thenAccept(response -> {
+            if (response.status() == Problem.NO_SUCH_PATH.status()) {
+                throw new Rejected(
+                        Rejected.Reason.CONFLICT,
+                        "the group cannot rise to version " + version + ": " + address + " "
+                                + VersionInfo.NONE.describeLimit() + "; nothing was done");
+            }
+            var unused = body(response);
+        });
     }
 
     private Request.Builder post(String path, ByteBuffer body) {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import okio.ByteString;
 
@@ -68,18 +69,25 @@ public final class RoutedGroup implements AutoCloseable {
     }
 
     public CompletableFuture<Integer> commonVersion() {
-        return relay(commonVersion(System.nanoTime() + host.timeout().toNanos()));
+        return relay(
+                retry(Target::commonVersion, System.nanoTime() + host.timeout().toNanos()));
     }
 
-    private CompletableFuture<Integer> commonVersion(long deadlineNanos) {
-        return context.attempt(Target::commonVersion).exceptionallyCompose(failure -> {
+    public CompletableFuture<Void> raiseVersion(int version) {
+        return relay(retry(
+                target -> target.raiseVersion(version),
+                System.nanoTime() + host.timeout().toNanos()));
+    }
+
+    private <T> CompletableFuture<T> retry(Function<Target, CompletableFuture<T>> call, long deadlineNanos) {
+        return context.attempt(call).exceptionallyCompose(failure -> {
             boolean isOver = Calls.reason(failure) instanceof RaftException.Rejected
                     || host.isClosed().getAsBoolean()
                     || System.nanoTime() - deadlineNanos >= 0;
             return isOver
                     ? CompletableFuture.failedFuture(failure)
                     : context.awaitLeaderOtherThan(NodeId.NONE, BACKOFF)
-                            .thenCompose(unused -> commonVersion(deadlineNanos));
+                            .thenCompose(unused -> retry(call, deadlineNanos));
         });
     }
 

@@ -26,4 +26,6 @@ interface Target {
     CompletableFuture<Applied> poll(ByteBuffer query, long index, Duration wait);
 
     CompletableFuture<Integer> commonVersion();
+
+    CompletableFuture<Void> raiseVersion(int version);
 }

@@ -54,6 +54,8 @@ class ResponseRecordsTest {
         "post, /api/v1/members, MembersResponse",
         "post, /api/v1/transfer, TransferResponse",
         "get, /api/v1/digest, DigestResponse",
+        "post, /api/v1/members/upgrade, UpgradeResponse",
+        "get, /api/v1/versions/{groups}, VersionsResponse",
         "get, /api/v1/drain, DrainResponse",
         "get, /groups, GroupsResponse",
         "get, /api/v1/overview, OverviewResponse",

@@ -57,7 +57,7 @@ class PeerApiClientTest {
         try (OneNode cluster = OneNode.start();
                 FakeLeader process = process();
                 PeerApiClient peers = new PeerApiClient(Security.NONE, Optional.empty())) {
-            CommonVersion version = new CommonVersion(peers, cluster.node()::status, 3);
+            CommonVersion version = new CommonVersion(peers, cluster.node()::status, 3, () -> 1);
             cluster.node()
                     .change(ConfigurationChange.of(
                             new ConfigurationChange.Add(NodeId.of("B"), process.address() + "/groups/orders", false)))

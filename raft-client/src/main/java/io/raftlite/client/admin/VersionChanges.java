@@ -1,0 +1,63 @@
+package io.raftlite.client.admin;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.doctor.GroupVersions;
+import io.raftlite.client.doctor.Survey;
+import io.raftlite.client.http.ClientRequest;
+import io.raftlite.client.text.Advice;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.UpgradeResponse;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/** Reads and raises the replicated version of one group. */
+public record VersionChanges(AdminRequests cluster) {
+
+    /** Asks every member for its versions. */
+    public GroupVersions read() {
+        // This finds the nodes of a group, and fails if none responds.
+        var unused = cluster.call(ClientRequest.get(MemberChanges.PATH));
+        return survey().versions();
+    }
+
+    /** Asks every member for its status; never fails. */
+    public Survey survey() {
+        return AdminRequests.await(new StatusCollector(cluster).surveyOnce());
+    }
+
+    /**
+     * Raises the version, and returns the one in force.
+     *
+     * @param wanted empty for the highest version that any member knows, so that a refusal names those that are behind
+     */
+    public int raise(GroupVersions before, OptionalInt wanted) {
+        long inForce = Math.max(1, before.inForce());
+        long to = wanted.isPresent() ? wanted.getAsInt() : before.latest();
+        if (to <= inForce) {
+            return (int) inForce;
+        }
+        JsonObject body = new JsonObject();
+        body.addProperty("to", to);
+        try {
+            return (int) RecordJson.read(
+                            UpgradeResponse.class,
+                            cluster.call(ClientRequest.post(UpgradeResponse.PATH, body)
+                                    .repeatable()))
+                    .inForce();
+        } catch (Refused refusal) {
+            if (!refusal.code().equals("no-such-path")) {
+                throw refusal;
+            }
+            String older = before.reports().stream()
+                    .filter(report -> report.response().versions().isEmpty())
+                    .map(report -> report.status().name())
+                    .collect(Collectors.joining(" and "));
+            throw new Refused(
+                    "the group cannot rise to version " + to + ": a release without versions runs at "
+                            + (older.isEmpty() ? "a member" : older) + "; nothing was done",
+                    "conflict",
+                    Advice.of("upgrade every member first; see what each knows: ", Advice.MEMBERS));
+        }
+    }
+}
