@@ -127,4 +127,11 @@ class DataCheckTest {
         assertThat(check.compared()).isEqualTo(3);
         assertThat(check.differing()).isEmpty();
     }
+
+    @Test
+    void member_that_knows_another_version_counts_if_it_has_the_same_data() {
+        response(digest("11", "1.6"), digest("11", "1.6, program version 2"), digest("11", "1.6"));
+
+        assertThat(client.admin().checkData().compared()).isEqualTo(3);
+    }
 }

@@ -6,6 +6,7 @@ import io.raftlite.version.VersionPoll.Known;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * What a leader has learned by asking the other members for their versions.
@@ -26,19 +27,19 @@ record MemberVersions(Versions own, List<Member> others, Map<NodeId, Known> know
     }
 
     /** Returns one clause for each member that keeps the group from rising to a version. */
-    List<String> objections(int version, boolean hasRisen) {
+    List<String> objections(int version, boolean hasRisen, Function<NodeId, String> names) {
         List<String> objections = new ArrayList<>();
         for (Member member : others) {
             Known theirs = known.get(member.id());
             if (theirs == null) {
-                objections.add(member.id() + " does not respond");
+                objections.add(names.apply(member.id()) + " does not respond");
             } else if (theirs.equals(Known.NOTHING)) {
-                objections.add(member.id() + " runs a release without versions");
+                objections.add(names.apply(member.id()) + " runs a release without versions");
             } else if (theirs.latest() < version) {
-                objections.add(member.id() + " knows only version " + theirs.latest());
+                objections.add(names.apply(member.id()) + " knows only version " + theirs.latest());
             } else if (!hasRisen && theirs.existing() != own.existing()) {
-                objections.add(member.id() + " declares the existing version " + theirs.existing() + ", not "
-                        + own.existing());
+                objections.add(names.apply(member.id()) + " declares the existing version " + theirs.existing()
+                        + ", not " + own.existing());
             }
         }
         return objections;

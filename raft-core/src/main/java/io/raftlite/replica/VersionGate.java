@@ -333,7 +333,8 @@ final class VersionGate {
         if (version > declared.latest()) {
             return Optional.of(unknown(version));
         }
-        List<String> objections = known.objections(version, applied.risenTo() != VersionEntry.NONE);
+        List<String> objections = known.objections(
+                version, applied.risenTo() != VersionEntry.NONE, members == null ? NodeId::value : members::name);
         return isInForce(version) || objections.isEmpty()
                 ? Optional.empty()
                 : Optional.of(conflict("the group cannot rise from version " + applied.inForce() + " to " + version

@@ -24,4 +24,9 @@ public interface VersionPoll {
      * is missing in the result.
      */
     CompletableFuture<Map<NodeId, Known>> ask(List<Member> others);
+
+    /** Returns how a refusal names a member. */
+    default String name(NodeId member) {
+        return member.value();
+    }
 }

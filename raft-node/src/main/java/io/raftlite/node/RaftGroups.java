@@ -14,6 +14,7 @@ import io.raftlite.node.cluster.GroupReadiness;
 import io.raftlite.node.cluster.GroupRestorer;
 import io.raftlite.node.cluster.HostedGroups;
 import io.raftlite.node.cluster.ManagedGroups;
+import io.raftlite.node.cluster.MoveVersions;
 import io.raftlite.node.cluster.MultiGroupRoutes;
 import io.raftlite.node.cluster.RoutedGroups;
 import io.raftlite.node.config.GroupConfigs;
@@ -85,7 +86,8 @@ public final class RaftGroups implements AutoCloseable {
          *
          * @param kind lower-case letters, digits, {@code -} and {@code _}
          * @param factory returns a new and empty state machine for the group with this name, whenever that starts here. Factories
-         *     are called one at a time, so leave slow work to {@link DurableStateMachine#open}
+         *     are called one at a time, so leave slow work to {@link DurableStateMachine#open}. Before a group whose version has risen
+         *     moves here, one more machine is created, only to read its {@link StateMachine#declaredVersions}
          */
         public Builder kind(String kind, Function<String, ? extends StateMachine> factory) {
             if (!Addresses.isGroup(kind) || kind.equals(CatalogRoutes.STORE)) {
@@ -176,13 +178,17 @@ public final class RaftGroups implements AutoCloseable {
                         listener.accept(name, group);
                     }
                 }));
-        this.admin = managed.map(own ->
-                new GroupAdmin(own.catalog(), own::isFixed, config.settings().firstIndex()));
+        Map<String, Function<String, ? extends StateMachine>> factories = Map.copyOf(builder.kinds);
+        Optional<MoveVersions> moves = managed.map(own -> new MoveVersions(
+                host.peerVersions(), own.catalog(), group -> Optional.ofNullable(factories.get(group.kind()))
+                        .flatMap(factory -> machine(factory, group.name()).declaredVersions())));
+        this.admin = managed.map(own -> new GroupAdmin(
+                own.catalog(), own::isFixed, config.settings().firstIndex(), moves.orElseThrow()::check));
         this.restorer = managed.map(
                 own -> new GroupRestorer(own, admin(), host.security().peers()));
         GroupReadiness inventory = new GroupReadiness(config, groups, managed);
         DamagedCopies copies = new DamagedCopies(host, groups, managed);
-        this.locator = new GroupLocator(host, groups, managed, inventory, copies);
+        this.locator = new GroupLocator(host, groups, managed, inventory, copies, moves);
         this.routed = new RoutedGroups(host, groups, managed, locator);
         this.survey = new ClusterSurvey(host, locator, admin);
         locator.opening();

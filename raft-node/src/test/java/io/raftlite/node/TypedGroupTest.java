@@ -12,6 +12,7 @@ import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.ports.LocalNodes;
+import io.raftlite.replica.Versions;
 import io.raftlite.typed.Codec;
 import io.raftlite.typed.TypedMachine;
 import java.net.URI;
@@ -41,7 +42,7 @@ class TypedGroupTest {
     private static final Duration FOREVER = Duration.ofDays(1);
     private static final Codec<Long> LONGS = Codec.of(Long.class);
 
-    static final class Counter extends TypedMachine<Long, Long, Long> {
+    static class Counter extends TypedMachine<Long, Long, Long> {
         private long value;
 
         @Override
@@ -68,6 +69,13 @@ class TypedGroupTest {
         @Override
         public int commandVersion() {
             return 2;
+        }
+    }
+
+    static final class Versioned extends Counter {
+        @Override
+        public Optional<Versions> declaredVersions() {
+            return Optional.of(new Versions(1, 2, false));
         }
     }
 
@@ -127,6 +135,7 @@ class TypedGroupTest {
                     RaftGroups.builder(config)
                             .kind("counter", name -> new Counter())
                             .kind("ledger", name -> new Ledger())
+                            .kind("versioned", name -> new Versioned())
                             .stores()
                             .start());
         }
@@ -299,5 +308,13 @@ class TypedGroupTest {
 
         assertThatThrownBy(() -> nodes.get("A").delete("old")).hasMessageContaining("deleteGroup");
         assertThat(done(nodes.get("C").remove("old", LIMIT))).isTrue();
+    }
+
+    @Test
+    void members_prove_their_rights_when_they_raise_the_version() throws Exception {
+        assertThat(done(nodes.get("C").create("rising", "versioned", Set.of("A", "B"), LIMIT)))
+                .isTrue();
+
+        assertThat(nodes.get("C").typed("rising", LONGS, LONGS).raiseVersion(2)).succeedsWithin(LIMIT);
     }
 }

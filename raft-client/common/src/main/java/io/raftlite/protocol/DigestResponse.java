@@ -13,6 +13,23 @@ public record DigestResponse(long index, Optional<String> sha256, long appliedIn
     /** Stands for the response of a member that has sent none. */
     public static final DigestResponse NONE = new DigestResponse(0, Optional.empty(), 0, "");
 
+    private static final String OF_PROGRAM = ", program version ";
+
+    /** Returns the {@code version} of a member. That of a first version is the release alone, as before release 1.6. */
+    public static String version(String release, long knownByProgram) {
+        return knownByProgram == 1 ? release : release + OF_PROGRAM + knownByProgram;
+    }
+
+    /** Returns whether another member has the same hash and release, whichever version its program knows. */
+    public boolean agreesWith(DigestResponse other) {
+        return isKnown() && sha256.equals(other.sha256) && release().equals(other.release());
+    }
+
+    private String release() {
+        int end = version.lastIndexOf(OF_PROGRAM);
+        return end < 0 ? version : version.substring(0, end);
+    }
+
     public boolean isKnown() {
         return sha256.isPresent();
     }

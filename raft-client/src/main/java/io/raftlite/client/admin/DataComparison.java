@@ -40,10 +40,15 @@ public final class DataComparison {
                     ahead, index, members.stream().map(Asked::response).toList());
             if (attempt == DigestComparison.ATTEMPTS || (ahead == 0 && !isTooFar)) {
                 String version = usualVersion(members);
+                List<DigestResponse> usual = members.stream()
+                        .map(Asked::response)
+                        .filter(response ->
+                                response.isKnown() && response.version().equals(version))
+                        .toList();
                 return new DataCheck(
                         index,
                         members.stream()
-                                .map(member -> digest(member, index, version))
+                                .map(member -> digest(member, index, usual))
                                 .toList());
             }
         }
@@ -92,8 +97,11 @@ public final class DataComparison {
                 .orElse("");
     }
 
-    /** Leaves out the hash of a member with another release than most, which may write the same state in other bytes. */
-    private static Digest digest(Asked member, long index, String usualVersion) {
+    /**
+     * Leaves out the hash of a member with another release than most, which may write the same state in other bytes. A member whose
+     * program knows another version counts only if it agrees: otherwise it is unknown which version is right.
+     */
+    private static Digest digest(Asked member, long index, List<DigestResponse> usual) {
         String name = member.node.name();
         DigestResponse response = member.response;
         if (!member.failure.isEmpty()) {
@@ -108,7 +116,7 @@ public final class DataComparison {
                     "",
                     hasPassed ? "it had applied later commands already" : "it has not applied the index in time");
         }
-        return response.version().equals(usualVersion)
+        return usual.contains(response) || usual.stream().allMatch(response::agreesWith)
                 ? new Digest(name, response.sha256().orElseThrow(), "")
                 : new Digest(name, "", "it runs another release: " + response.version());
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminCommandsTest {
     private static final String MEMBERS = "/api/v1/members";
+    private static final String UPGRADED = "'versions':{'inForce':1,'existing':1,'latest':2}";
     private static final String ORDERS = "/api/v1/groups/orders";
     private static final String HELLO_SHA256 = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824";
 
@@ -599,5 +600,71 @@ class AdminCommandsTest {
         assertThat(run("restore", file.toString())).isEqualTo(5);
         assertThat(run("restore", file.toString())).isEqualTo(4);
         assertThat(run("restore", file.toString())).isEqualTo(4);
+    }
+
+    /** Lets the leader A and the learner B report these further fields, which have single quotes. */
+    private void report(String ofLeader, String ofLearner) {
+        String list = members("A", "voter", "B", "learner")
+                .body()
+                .replace("http://h0:1", node.url().toString())
+                .replace("http://h2:1", other.url().toString());
+        String rest = "," + list.substring(1);
+        node.on(MEMBERS, new FakeNode.Response(200, list));
+        node.on(
+                "/api/v1/status",
+                new FakeNode.Response(
+                        200, ("{'id':'A','name':'nA','role':'leader'," + ofLeader + rest).replace('\'', '"')));
+        other.on(
+                "/api/v1/status",
+                new FakeNode.Response(
+                        200, ("{'id':'B','name':'nB','role':'learner'," + ofLearner + rest).replace('\'', '"')));
+    }
+
+    @Test
+    void upgrade_asks_first_and_says_that_it_ends_the_way_back() {
+        report(UPGRADED, UPGRADED);
+        node.on(MEMBERS + "/upgrade", new FakeNode.Response(200, "{\"inForce\":2}"));
+
+        assertThat(run(true, "n\n", "members", "upgrade")).isNotZero();
+        assertThat(run(true, "y\n", "members", "upgrade")).isZero();
+
+        assertThat(err.toString()).contains("This ends the way back");
+        assertThat(posted(MEMBERS + "/upgrade")).containsExactly("{\"to\":2}");
+        assertThat(out.toString()).startsWith("raised the version from 1 to 2");
+    }
+
+    @Test
+    void upgrade_names_a_leader_whose_release_lacks_the_route() {
+        report("'halted':null", UPGRADED);
+        node.on(MEMBERS + "/upgrade", FakeNode.problem(404, "no-such-path", "not-applied", false));
+
+        assertThat(run("members", "upgrade", "--yes")).isEqualTo(5);
+        assertThat(err.toString()).contains("a release without versions runs at nA");
+    }
+
+    @Test
+    void members_and_doctor_show_that_a_rise_is_possible() {
+        report(UPGRADED, UPGRADED);
+
+        run("members");
+        run("doctor");
+
+        assertThat(out.toString())
+                .contains(
+                        "KNOWS",
+                        "; version 1 is in force\n",
+                        "every member knows version 2",
+                        "raft-client members upgrade");
+    }
+
+    @Test
+    void doctor_names_a_timer_that_waits_and_a_member_that_has_halted_for_its_version() {
+        report(
+                "'versions':{'inForce':2,'existing':1,'latest':3,'risen':true,'neededByTimer':3}",
+                "'halted':'bad entry'");
+
+        assertThat(run("doctor")).isNotZero();
+        assertThat(out.toString())
+                .contains("a timer waits for version 3", "a release that knows version 2", "nA 3, nB none");
     }
 }

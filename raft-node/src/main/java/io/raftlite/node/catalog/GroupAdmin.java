@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,10 +67,18 @@ public final class GroupAdmin {
     private final CatalogGroup catalog;
     private final Predicate<String> isFixed;
     private final long firstIndex;
+    /** Gets the group and the target of a move, and fails to refuse it. */
+    private final BiFunction<String, String, CompletableFuture<?>> moveCheck;
+
     private final Set<OpenCreate> creates = ConcurrentHashMap.newKeySet();
 
     /** @param isFixed returns whether the node's program starts a group by itself, without the catalog */
-    public GroupAdmin(CatalogGroup catalog, Predicate<String> isFixed, long firstIndex) {
+    public GroupAdmin(
+            CatalogGroup catalog,
+            Predicate<String> isFixed,
+            long firstIndex,
+            BiFunction<String, String, CompletableFuture<?>> moveCheck) {
+        this.moveCheck = moveCheck;
         this.catalog = catalog;
         this.isFixed = isFixed;
         this.firstIndex = firstIndex;
@@ -267,9 +276,15 @@ public final class GroupAdmin {
      * member.
      */
     public CompletableFuture<Boolean> move(GroupTarget target, String from, String to, Duration wait) {
-        String name = target.name();
-        requireOwn(name);
+        requireOwn(target.name());
         Function<Catalog.State, Optional<GroupEntry>> finder = finder(target);
+        return moveCheck
+                .apply(target.name(), to)
+                .thenCompose(passed -> moveChecked(target.name(), finder, from, to, wait));
+    }
+
+    private CompletableFuture<Boolean> moveChecked(
+            String name, Function<Catalog.State, Optional<GroupEntry>> finder, String from, String to, Duration wait) {
         AtomicReference<GroupEntry> wanted = new AtomicReference<>();
         Function<Catalog.State, Optional<GroupEntry>> moved = state -> state.group(name)
                 .filter(group -> group.id().equals(requireNonNull(wanted.get()).id()));

@@ -57,6 +57,7 @@ public final class GroupLocator {
     private final Optional<ManagedGroups> catalog;
     private final GroupReadiness inventory;
     private final DamagedCopies copies;
+    private final Optional<MoveVersions> moves;
     private final AtomicInteger opening = new AtomicInteger();
     private volatile long openedNanos = System.nanoTime();
 
@@ -65,7 +66,9 @@ public final class GroupLocator {
             HostedGroups groups,
             Optional<ManagedGroups> catalog,
             GroupReadiness inventory,
-            DamagedCopies copies) {
+            DamagedCopies copies,
+            Optional<MoveVersions> moves) {
+        this.moves = moves;
         this.copies = copies;
         this.inventory = inventory;
         this.host = host;
@@ -118,7 +121,7 @@ public final class GroupLocator {
                                 .findAny())));
     }
 
-    /** Returns the versions that this node knows for some groups. */
+    /** Returns the versions that this node knows for some groups. May block. */
     VersionsResponse versions(List<String> names) {
         return new VersionsResponse(names.stream()
                 .distinct()
@@ -129,7 +132,8 @@ public final class GroupLocator {
     private Optional<VersionsResponse.Group> versions(String name) {
         return groups.find(name)
                 .map(group -> new VersionsResponse.Group(
-                        name, group.status().self().value(), group.report().versions()));
+                        name, group.status().self().value(), group.report().versions()))
+                .or(() -> moves.flatMap(own -> own.ofAbsent(name)));
     }
 
     /** Adds which nodes are down or drained. It asks them, because a follower does not notice the end of another follower. */

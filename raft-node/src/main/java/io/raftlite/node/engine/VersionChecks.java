@@ -54,6 +54,12 @@ final class VersionChecks implements VersionPoll {
                 .thenApply(done -> known);
     }
 
+    /** An id that is an address says little to people. */
+    @Override
+    public String name(NodeId member) {
+        return member.value().contains("://") ? engine.name(member) : member.value();
+    }
+
     private CompletableFuture<Optional<VersionInfo>> askMember(NodeId member) {
         return engine.address(member)
                 .map(address -> peers.ask(member, address.toString()))
@@ -118,7 +124,7 @@ final class VersionChecks implements VersionPoll {
     private CompletableFuture<Applied> refusal(int version, NodeId leader, VersionInfo theirs) {
         return CompletableFuture.failedFuture(new Rejected(
                 Rejected.Reason.CONFLICT,
-                "the group cannot rise to version " + version + ": its leader " + engine.name(leader) + " "
+                "the group cannot rise to version " + version + ": its leader " + name(leader) + " "
                         + theirs.describeLimit() + "; upgrade every member first; nothing was done"));
     }
 

@@ -10,6 +10,7 @@ import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.metrics.Histogram;
 import io.raftlite.node.metrics.Meters;
+import io.raftlite.protocol.VersionInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -141,6 +142,7 @@ final class NodeStateBuilder {
 
     private JsonBuilder describe() {
         List<Member> members = status.configuration().members();
+        VersionInfo versions = report.versions().orElse(VersionInfo.NONE);
         return new JsonBuilder()
                 .put("node", report.name())
                 .put("id", status.self().value())
@@ -165,6 +167,8 @@ final class NodeStateBuilder {
                         status.isLeader(),
                         "peers",
                         status.peers().stream().map(this::describe).toList())
+                .putIf(versions.latest() > 0, "versionInForce", versions.inForce())
+                .putIf(versions.latest() > 0, "knowsVersion", versions.latest())
                 .add(figures)
                 .add(troubles)
                 .put("memoryFull", report.store().filter(StoreReport::isFull).isPresent());

@@ -25,6 +25,7 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskUsage;
 import io.raftlite.protocol.ConditionCode;
+import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.StatusResponse.Condition;
 import io.raftlite.protocol.VersionInfo;
@@ -204,7 +205,14 @@ record NodeReporter(
     @Override
     public String digestVersion() {
         // Another version of the application may write the same state in another form.
-        return Release.withApplication() + (machine.restorable().hasDatabase() ? " with a database" : "");
+        String release = Release.withApplication() + (machine.restorable().hasDatabase() ? " with a database" : "");
+        // Across versions, a majority proves nothing: it may run the faulty release that is being rolled back.
+        long known = versions().map(VersionInfo::latest).orElse(1L);
+        // The version of the store follows from the release.
+        return store().isPresent()
+                ? release
+                : DigestResponse.version(
+                        release, Math.max(known, machine.restorable().commandLevel()));
     }
 
     @Override

@@ -121,7 +121,7 @@ public final class ConsistencyMonitor {
         return false;
     }
 
-    /** Fetches a member's hash. That of another release is ignored, because it may serialize the same state differently. */
+    /** Fetches a member's hash. That of another release or program version is ignored: it may serialize differently, or be the faulty one. */
     private DigestResponse fetchDigest(Member member, long index) {
         try {
             DigestResponse response = RecordJson.read(

@@ -6,6 +6,12 @@ package io.raftlite.node.metrics;
  */
 enum Metric {
     VERSION("raft_version", "Always 1; the label is the release of the node.", "version"),
+    GROUP_VERSION(
+            "raft_group_version",
+            "Version of the group that is in force at this member. Only if the program declares versions."),
+    KNOWN_VERSION(
+            "raft_known_version",
+            "Highest version that the program of this member knows. Only if it declares versions."),
     TERM("raft_term", "Current term."),
     ROLE("raft_role", "1 for the current role of the node, 0 for the others.", "role"),
     HAS_LEADER("raft_has_leader", "Whether the node knows a leader: 1 or 0."),

@@ -101,6 +101,10 @@ public record NodeMetrics(ServedNode node, Meters meters) implements MultiCollec
         NodeReport report = node.report();
         Scrape scrape = new Scrape(labels(report));
         scrape.add(Metric.VERSION, true, Release.version());
+        report.versions().ifPresent(versions -> {
+            scrape.add(Metric.GROUP_VERSION, versions.inForce());
+            scrape.add(Metric.KNOWN_VERSION, versions.latest());
+        });
         addProtocol(scrape, status);
         addPeers(scrape, status, report);
         addMeters(scrape);

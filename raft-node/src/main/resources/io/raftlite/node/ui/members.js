@@ -87,14 +87,15 @@ function createRow({name}) {
   const buttons = Object.values(CHANGES).map(change =>
     html("button", {type: "button", onclick: () => open(change, name)}, change.label,
       html("span", {class: "unseen"}, ` ${name}`)));
-  return html("tr", {}, html("th", {scope: "row"}, html("span"), html("small")),
+  return html("tr", {}, html("th", {scope: "row"}, html("span"), html("small"), html("small")),
     html("td"), html("td"), html("td", {class: "number"}), html("td", {class: "actions"}, ...buttons));
 }
 
 function updateRow(row, node) {
   const [name, kind, role, log, actions] = row.children;
   write(name.firstChild, node.name);
-  write(name.lastChild, node.url && node.url !== node.name ? node.url : "");
+  write(name.children[1], node.url && node.url !== node.name ? node.url : "");
+  write(name.lastChild, node.knowsVersion ? `version ${node.versionInForce} in force, knows ${node.knowsVersion}` : "");
   write(kind, node.kind);
   write(role, roleOf(node));
   write(log, roleOf(node) === "unreachable" ? "" : number(node.lastIndex));

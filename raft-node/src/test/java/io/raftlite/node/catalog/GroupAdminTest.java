@@ -26,7 +26,8 @@ class GroupAdminTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
 
     private final HeldCatalog catalog = new HeldCatalog();
-    private final GroupAdmin admin = new GroupAdmin(catalog, name -> false, 1);
+    private final GroupAdmin admin =
+            new GroupAdmin(catalog, name -> false, 1, (group, to) -> CompletableFuture.allOf());
 
     /** A catalog whose first read the test completes. */
     private static final class HeldCatalog implements CatalogGroup {

@@ -1,0 +1,215 @@
+package io.raftlite.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.raftlite.ConfigurationChange;
+import io.raftlite.NodeId;
+import io.raftlite.RaftException;
+import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
+import io.raftlite.ports.LocalNodes;
+import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
+import io.raftlite.typed.Codec;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Releases of one program, on nodes in this process. */
+class VersionRiseTest {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Codec<Long> LONGS = Codec.of(Long.class);
+    private static final Optional<Versions> FIRST = Optional.empty();
+    private static final Optional<Versions> SECOND = Optional.of(new Versions(1, 2, false));
+
+    private final LocalNodes<RaftNode> nodes = new LocalNodes<>();
+    private final LocalNodes<RaftGroups> hosts = new LocalNodes<>();
+
+    /** A command is the version that it needs. Its result is the common version, as {@code apply} sees it. */
+    private static final class Program implements StateMachine {
+        private final Optional<Versions> versions;
+        private volatile IntSupplier common = () -> 0;
+
+        Program(Optional<Versions> versions) {
+            this.versions = versions;
+        }
+
+        @Override
+        public Optional<Versions> declaredVersions() {
+            return versions;
+        }
+
+        @Override
+        public int versionNeededBy(ByteBuffer command) {
+            return versions.isEmpty() ? 1 : LONGS.decode(command).intValue();
+        }
+
+        @Override
+        public ByteBuffer apply(long index, ByteBuffer command) {
+            return LONGS.encode((long) common.getAsInt());
+        }
+
+        @Override
+        public ByteBuffer query(ByteBuffer query) {
+            return query;
+        }
+
+        /** The releases disagree about the state. */
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.write(commandVersion());
+        }
+
+        @Override
+        public void restore(InputStream snapshot) {}
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+        hosts.close();
+    }
+
+    private static <T> T done(CompletableFuture<T> future) throws Exception {
+        return future.get(1, TimeUnit.MINUTES);
+    }
+
+    /** Starts the only voter A, or a learner that joins it, so that the leader never changes. */
+    private RaftNode start(String id, Optional<Versions> release) throws NodeException {
+        nodes.reserve(id);
+        URI first = nodes.addresses().get("A");
+        NodeConfig.Builder config = id.equals("A")
+                ? NodeConfig.builder("hotel", id, Map.of(id, first))
+                : NodeConfig.joining(id, nodes.addresses().get(id), first).standby();
+        Program program = new Program(release);
+        RaftNode node = nodes.put(
+                id, RaftNode.start(config.inMemory().retryTimeout(LIMIT).build(), program));
+        program.common = node::commonVersion;
+        return node;
+    }
+
+    private RaftNode ready(String id, Optional<Versions> release) throws Exception {
+        done(start(id, release).ready());
+        return nodes.get(id);
+    }
+
+    private RaftClient client(String id) {
+        return RaftClient.builder()
+                .endpoints(List.of(nodes.addresses().get(id)))
+                .timeout(LIMIT)
+                .build();
+    }
+
+    private static long submit(RaftNode node, long version) throws Exception {
+        return LONGS.decode(done(node.submit(LONGS.encode(version))).result());
+    }
+
+    @Test
+    void follower_forwards_nothing_that_is_too_new_for_its_leader() throws Exception {
+        ready("A", FIRST);
+        RaftNode upgraded = ready("B", SECOND);
+
+        CompletableFuture<?> before = upgraded.submit(LONGS.encode(1L));
+        CompletableFuture<?> tooNew = upgraded.submit(LONGS.encode(2L));
+
+        assertThat(submit(upgraded, 1)).isEqualTo(1);
+        assertThat(before).succeedsWithin(LIMIT);
+        assertThatThrownBy(() -> done(tooNew)).hasMessageContaining("its leader A runs a release without versions");
+        assertThatThrownBy(() -> done(upgraded.raiseVersion(2)))
+                .hasCauseInstanceOf(RaftException.Rejected.class)
+                .hasMessageContaining("its leader A runs a release without versions");
+    }
+
+    @Test
+    void member_that_is_behind_prevents_a_rise_and_is_not_blamed_for_its_data() throws Exception {
+        ready("A", SECOND);
+        ready("B", SECOND);
+        ready("C", FIRST);
+
+        try (RaftClient client = client("B")) {
+            assertThat(client.admin().checkData().differing()).isEmpty();
+            assertThatThrownBy(client.admin()::raiseVersion)
+                    .hasMessageContaining("C runs a release without versions")
+                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
+                            .isEqualTo("conflict"));
+            assertThatThrownBy(() -> done(client.typed(LONGS::encode, LONGS::decode).submit(2L)))
+                    .cause()
+                    .hasMessageContaining("C runs a release without versions")
+                    .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
+                            .isEqualTo("conflict"));
+            nodes.stop("C");
+            assertThatThrownBy(() -> client.admin().raiseVersion(2)).hasMessageContaining("C does not respond");
+        }
+    }
+
+    @Test
+    void common_version_is_the_one_in_force_inside_apply_and_never_lower_outside() throws Exception {
+        RaftNode leader = ready("A", SECOND);
+        RaftNode follower = ready("B", SECOND);
+        await().atMost(LIMIT).until(() -> leader.commonVersion() == 2);
+        assertThat(submit(leader, 1)).isEqualTo(1);
+
+        done(follower.raiseVersion(2));
+        nodes.stop("B");
+        nodes.reserve("C");
+        done(leader.change(add("C")));
+
+        assertThat(done(leader.fetchCommonVersion())).isEqualTo(2);
+        assertThat(submit(leader, 2)).isEqualTo(2);
+    }
+
+    private ConfigurationChange add(String id) {
+        return ConfigurationChange.of(new ConfigurationChange.Add(
+                NodeId.of(id), nodes.addresses().get(id).toString(), false));
+    }
+
+    @Test
+    void node_that_does_not_know_the_version_in_force_is_not_added() throws Exception {
+        RaftNode leader = ready("A", SECOND);
+        assertThat(submit(leader, 2)).isEqualTo(2);
+
+        start("B", FIRST);
+
+        assertThatThrownBy(() -> done(leader.change(add("B"))))
+                .hasMessageContaining("the group has version 2, but B runs a release without versions");
+        assertThat(leader.status().configuration().members()).hasSize(1);
+    }
+
+    @Test
+    void group_rises_from_any_node_and_then_moves_only_to_one_that_knows_its_version() throws Exception {
+        hosts.reserve("A", "B", "C");
+        for (String id : hosts.addresses().keySet()) {
+            NodeConfig config = NodeConfig.builder("hotel", id, hosts.addresses())
+                    .inMemory()
+                    .retryTimeout(LIMIT)
+                    .build();
+            hosts.put(
+                    id,
+                    RaftGroups.builder(config)
+                            .kind("rooms", name -> new Program(id.equals("C") ? FIRST : SECOND))
+                            .start());
+        }
+        RaftGroups upgraded = hosts.get("B");
+        assertThat(done(hosts.get("C").create("east", "rooms", Set.of("A"), LIMIT)))
+                .isTrue();
+
+        done(upgraded.typed("east", LONGS, LONGS).raiseVersion(2));
+
+        assertThatThrownBy(() -> done(hosts.get("C").move("east", "A", "C", LIMIT)))
+                .hasMessageContaining("the group has version 2, but C runs a release without versions");
+        assertThat(done(upgraded.move("east", "A", "B", LIMIT))).isTrue();
+    }
+}
