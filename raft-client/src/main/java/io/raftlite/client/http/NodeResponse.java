@@ -65,7 +65,8 @@ public record NodeResponse(
             "level",
             "groups",
             "done",
-            "commonVersion");
+            "commonVersion",
+            "inForce");
 
     /** An RFC 9457 problem document. {@code leader} is the address of the leader, if the response has it. */
     public record Problem(
