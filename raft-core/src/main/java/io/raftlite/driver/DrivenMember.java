@@ -13,6 +13,7 @@ import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.VersionStatus;
+import io.raftlite.version.ProgramGuard;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,7 +82,12 @@ final class DrivenMember extends ScheduledLoop {
 
     /** What a member starts with. */
     record Start(
-            RaftConfig config, Configuration initial, Bootstrap policy, MemberStorage storage, StateMachine machine) {}
+            RaftConfig config,
+            Configuration initial,
+            Bootstrap policy,
+            MemberStorage storage,
+            StateMachine machine,
+            ProgramGuard.Start program) {}
 
     void start(Start with, MemberTransport transport) {
         Transport messages = message -> send(transport, message);
@@ -91,7 +97,8 @@ final class DrivenMember extends ScheduledLoop {
         MemberAssembly assembly = new MemberAssembly(
                 new MemberAssembly.Parts(
                         with.config, with.initial, with.storage, with.machine, messages, downloads, bootstrap, options),
-                new MemberAssembly.Threads(this, applier, callbacks, clock()));
+                new MemberAssembly.Threads(this, applier, callbacks, clock()),
+                with.program);
         bootstrap.start(assembly);
         RefusalMonitor refusals = new RefusalMonitor(with.config, clock(), with.storage.recoveryIndex());
         running = new Running(transport, downloads, assembly, bootstrap, refusals);
@@ -238,6 +245,7 @@ final class DrivenMember extends ScheduledLoop {
     }
 
     private void finishStop(MemberStorage storage) {
+        close(name, parts().assembly.guard()::close);
         close(name, storage);
         Throwable cause = failure;
         leaders.known().completeExceptionally(refusal(cause));

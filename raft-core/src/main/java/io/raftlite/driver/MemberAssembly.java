@@ -5,12 +5,18 @@ import io.raftlite.Configuration;
 import io.raftlite.Message;
 import io.raftlite.Outdated;
 import io.raftlite.RaftConfig;
+import io.raftlite.RecoveredState;
 import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.SnapshotFetcher;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
+import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.Program;
+import io.raftlite.version.ProgramGuard;
+import io.raftlite.version.Schema;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -21,6 +27,7 @@ import java.util.concurrent.Executor;
  *
  * <pre>
  *   the storage ─► incarnation, joined, wiped, outdated, lost indexes ─► Replica
+ *   each result ─► {@link ProgramGuard} ─► a halt or a warning, if the replay differs from the last run
  *   each message ─► the bootstrap rule ─► Replica
  *   each second ─► {@link #checkFiles} ─► a new snapshot, if the last one is damaged or has failed
  * </pre>
@@ -53,25 +60,36 @@ public final class MemberAssembly {
     private final FileChecks files;
     private final FileMonitor monitor;
     private final OutdatedMark outdated;
+    private final ProgramGuard guard;
 
     private volatile Optional<String> snapshotFailure = Optional.empty();
 
     /** Assembles the member. It runs from {@link #start} on. */
     public MemberAssembly(Parts parts, Threads threads) {
+        this(parts, threads, ProgramGuard.Start.unrecorded(programOf(parts.machine, false), 1));
+    }
+
+    /** Assembles a member whose program is compared with its last run. Close its {@link #guard} before its storage. */
+    public MemberAssembly(Parts parts, Threads threads, ProgramGuard.Start program) {
         MemberStorage storage = parts.storage;
         RaftConfig config = parts.settings;
         this.loop = threads.loop;
         this.incarnation = config.incarnation();
+        RecoveredState recovered = storage.recovered();
+        this.guard = new ProgramGuard(
+                program, config, recovered, parts.options.database().isPresent());
         this.replica = new Replica(
                 config,
-                storage.recovered(),
+                guard.withKnownCommit(recovered),
                 parts.transport,
                 threads.clock,
                 storage.log(),
                 parts.fetcher,
                 parts.machine,
                 new Replica.Workers(loop, threads.applier, threads.completer),
-                parts.options);
+                parts.options,
+                guard);
+        replica.markNewGroup(guard.isNewGroup());
         storage.skipLostEntries(replica);
         this.outdated = new OutdatedMark(config.name(), storage, threads.clock);
         outdated.current().ifPresent(replica::markOutdated);
@@ -92,6 +110,17 @@ public final class MemberAssembly {
             RaftConfig.Builder settings, MemberStorage storage, Configuration initial) {
         return settings.incarnation(storage.incarnation())
                 .joined(initial.members().isEmpty());
+    }
+
+    /** Describes the program of a machine; throws like {@link TypedMachine#schemaOf}. */
+    public static Program programOf(StateMachine machine, boolean acceptsChanges) {
+        Schema schema = machine instanceof TypedMachine<?, ?, ?> typed ? TypedMachine.schemaOf(typed) : Schema.NONE;
+        Optional<Versions> declared = machine.declaredVersions();
+        return new Program(
+                schema,
+                declared.map(Versions::existing).orElse(0),
+                declared.map(Versions::latest).orElse(0),
+                acceptsChanges);
     }
 
     private MemberBootstrap.Effects effectsOn(MemberStorage storage) {
@@ -151,6 +180,10 @@ public final class MemberAssembly {
     /** Returns {@link Replica#outdated} after the last step. */
     public Optional<Outdated> outdated() {
         return outdated.current();
+    }
+
+    public ProgramGuard guard() {
+        return guard;
     }
 
     public long incarnation() {

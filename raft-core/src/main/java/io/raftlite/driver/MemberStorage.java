@@ -10,6 +10,7 @@ import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
+import io.raftlite.version.ProgramStore;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
@@ -80,6 +81,11 @@ public interface MemberStorage extends Closeable {
 
     /** Stores or deletes the proof that this data is outdated, durably. A storage that does not keep it must see it again after each start. */
     default void storeOutdated(Optional<Outdated> proof) throws IOException {}
+
+    /** For this library only: returns where the schema and the checksum of results are kept. Without them, no changed program is noticed. */
+    default Optional<ProgramStore> programStore() {
+        return Optional.empty();
+    }
 
     /** Makes every later start with this data fail with the reason. */
     void condemn(String reason);

@@ -24,6 +24,7 @@ import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.VersionStatus;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.ProgramGuard;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,9 +118,15 @@ public final class ReplicaDriver {
     private void start(Builder builder, MemberTransport.Opener network) throws IOException {
         List<Closeable> opened = new ArrayList<>(List.of(storage));
         try {
+            ProgramGuard.Start program = ProgramGuard.Start.read(
+                    MemberAssembly.programOf(builder.machine, builder.acceptsChangedProgram),
+                    storage.programStore(),
+                    1);
             MemberTransport transport = network.open(this);
             opened.add(0, transport);
-            loop.start(new DrivenMember.Start(config, initial, builder.bootstrap, storage, builder.machine), transport);
+            loop.start(
+                    new DrivenMember.Start(config, initial, builder.bootstrap, storage, builder.machine, program),
+                    transport);
         } catch (IOException | RuntimeException | Error failure) {
             opened.forEach(resource -> DrivenMember.close(config.name(), resource));
             throw failure;
@@ -386,6 +393,7 @@ public final class ReplicaDriver {
         private final StateMachine machine;
         private String cluster = "raft";
         private boolean joins;
+        private boolean acceptsChangedProgram;
         private Bootstrap bootstrap = Bootstrap.MAJORITY;
         private UnaryOperator<RaftConfig.Builder> config = UnaryOperator.identity();
         private MemberStorage.@Nullable Opener storage;
@@ -474,6 +482,15 @@ public final class ReplicaDriver {
             return this;
         }
 
+        /**
+         * Sets whether the member starts although this release of the program reads its data otherwise than the last one: with moved or retyped
+         * components, another existing version, or other results in the replay. Set it for one start, because it turns those guards off.
+         */
+        public Builder acceptChangedProgram(boolean accepts) {
+            this.acceptsChangedProgram = accepts;
+            return this;
+        }
+
         /** Changes timeouts and limits. The driver sets the incarnation, the seed and {@code joined} itself, and never quiesces. */
         public Builder config(UnaryOperator<RaftConfig.Builder> change) {
             config = change;
@@ -484,7 +501,7 @@ public final class ReplicaDriver {
          * Opens the storage and the transport, and starts the member.
          *
          * @throws IllegalArgumentException if a part is missing or wrong
-         * @throws UncheckedIOException if the storage or the transport cannot be opened
+         * @throws UncheckedIOException if the storage or the transport cannot be opened, or if this release of the program would misread the data
          */
         public ReplicaDriver start(Scheduler scheduler) {
             MemberTransport.Opener network = require(transport, "transport(…)");

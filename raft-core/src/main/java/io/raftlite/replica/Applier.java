@@ -4,6 +4,7 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.RaftException;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.version.ApplyObserver;
 import io.raftlite.version.SnapshotHead;
 import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
@@ -39,6 +40,7 @@ final class Applier {
     private volatile boolean isStopped;
     private final SessionMemory memory;
     private volatile LongSupplier backupIndex = () -> 0;
+    private ApplyObserver observer = ApplyObserver.NONE;
     private Sessions sessions;
     private long appliedIndex;
     private long timeMillis;
@@ -56,6 +58,16 @@ final class Applier {
         this.database = database;
         this.machine = machine;
         this.version = new AppliedVersion(machine.declaredVersions());
+    }
+
+    /** Call it before the applier gets any work. */
+    void observeWith(ApplyObserver ofMember) {
+        observer = ofMember;
+    }
+
+    /** See {@link ApplyObserver#heldUntil}. */
+    long heldUntil() {
+        return observer.heldUntil();
     }
 
     AppliedVersion version() {
@@ -104,6 +116,7 @@ final class Applier {
                 // The database commits before the futures complete, so that a program finds its command in the database
                 // when it gets the result.
                 onDatabase(entry.id(), DurableState::endBatch);
+                reached(entry.id());
                 results.completeOn(completer);
             }
         }
@@ -119,6 +132,15 @@ final class Applier {
 
     boolean isStopped() {
         return isStopped;
+    }
+
+    private void reached(EntryId last) {
+        try {
+            observer.reached(last.index(), version.risenTo() != VersionEntry.NONE);
+        } catch (RuntimeException refused) {
+            failed = true;
+            throw new ApplyFailedException(last, refused);
+        }
     }
 
     private void onDatabase(EntryId at, Consumer<DurableState> action) {
@@ -253,6 +275,7 @@ final class Applier {
             ByteBuffer result = Objects.requireNonNull(
                     machine.apply(context(entry.index()), command.slice()), "apply returned null");
             version.appliedCommand();
+            observer.applied(entry, command, result);
             if (restoreIndex.getAsLong() == entry.index()) {
                 sessions.restored(
                         sessions.lastRestore().next(entry.index(), entry.timeMillis(), backupIndex.getAsLong()));
@@ -348,6 +371,7 @@ final class Applier {
         onDatabase(new EntryId(appliedIndex, 0), state -> state.sync(index, index > appliedIndex));
         Sessions.Captured heldSessions = sessions.capture();
         Snapshot heldMachine = Objects.requireNonNull(machine.snapshot(), "snapshot returned null");
+        observer.captured(index);
         Runnable endHold = memory.hold();
         SnapshotHead format = new SnapshotHead(hasDatabase(), version.risenTo());
         Snapshot head = new Snapshot() {
@@ -392,6 +416,8 @@ final class Applier {
             throw new ApplyFailedException(snapshot.last(), cause);
         }
         appliedIndex = snapshot.index();
+        observer.restored(appliedIndex);
+        reached(snapshot.last());
         return recent;
     }
 

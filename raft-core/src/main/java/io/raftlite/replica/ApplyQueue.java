@@ -320,12 +320,20 @@ final class ApplyQueue {
      * that index.
      */
     void serveReads() {
+        if (isHeld()) {
+            return;
+        }
         if (queries.isEmpty() && reads.hasUpTo(givenToApplier)) {
             List<Requests.Open> ready = reads.takeUpTo(givenToApplier);
             queries.begin(ready, givenToApplier);
             serve(new ArrayDeque<>(ready));
         }
         raft.querying(isQuerying());
+    }
+
+    /** Returns whether work that the applier gets now would see a replay that may still be refused. */
+    private boolean isHeld() {
+        return givenToApplier < applier.heldUntil();
     }
 
     boolean isQuerying() {
@@ -397,6 +405,9 @@ final class ApplyQueue {
 
     /** Captures the state if a snapshot is due. */
     void takeSnapshot() {
+        if (isHeld()) {
+            return;
+        }
         long index = raft.snapshotIndex(givenToApplier);
         boolean isJump = index > givenToApplier;
         if (isJump ? snapshots.mayJump() : snapshots.isDue()) {

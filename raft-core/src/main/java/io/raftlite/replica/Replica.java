@@ -18,6 +18,7 @@ import io.raftlite.SnapshotMeta;
 import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
+import io.raftlite.version.ApplyObserver;
 import io.raftlite.version.VersionEntry;
 import io.raftlite.version.VersionPoll;
 import java.nio.ByteBuffer;
@@ -144,6 +145,21 @@ public final class Replica {
             StateMachine machine,
             Workers workers,
             Options options) {
+        this(config, recovered, transport, clock, storage, fetcher, machine, workers, options, ApplyObserver.NONE);
+    }
+
+    /** For this library only: starts a replica whose results are observed. */
+    public Replica(
+            RaftConfig config,
+            RecoveredState recovered,
+            Transport transport,
+            Clock clock,
+            Storage storage,
+            SnapshotFetcher fetcher,
+            StateMachine machine,
+            Workers workers,
+            Options options,
+            ApplyObserver observer) {
         if (machine instanceof DurableStateMachine
                 || (machine instanceof DurableState && options.database().isEmpty())) {
             throw new IllegalArgumentException("a replica needs a DurableState around a DurableStateMachine, as its"
@@ -152,6 +168,7 @@ public final class Replica {
         LogLimit lines = options.lines();
         this.memory = options.memory();
         this.applier = new Applier(machine, options.database(), options.restoreIndex(), memory);
+        applier.observeWith(observer);
         this.config = config;
         this.raft = new Raft(config, recovered, transport, clock, lines::takeLine);
         this.clock = clock;

@@ -146,6 +146,7 @@ public record NodeConfig(
         private Duration retryTimeout = Duration.ofSeconds(10);
         private Duration drain = Duration.ZERO;
         private Duration checkData = Duration.ZERO;
+        private boolean acceptsChangedProgram;
         private Optional<BackupSchedule.Settings> backups = Optional.empty();
         private Bootstrap bootstrap = Bootstrap.MAJORITY;
         private long firstIndex = 1;
@@ -350,6 +351,15 @@ public record NodeConfig(
         }
 
         /**
+         * Sets whether the member starts although this release of the program reads its data otherwise than the last one: with moved or retyped
+         * components, another existing version, or other results in the replay. Set it for one start, because it turns those guards off.
+         */
+        public Builder acceptChangedProgram(boolean accepts) {
+            this.acceptsChangedProgram = accepts;
+            return this;
+        }
+
+        /**
          * Makes the node write backups by itself, check them, and delete the oldest. Each group of {@link RaftGroups} has a
          * directory with its name below {@code directory}. A failure shows in the node's status, and is retried after a minute.
          *
@@ -456,6 +466,7 @@ public record NodeConfig(
                                     retryTimeout,
                                     drain,
                                     checkData,
+                                    acceptsChangedProgram,
                                     backups,
                                     bootstrap,
                                     firstIndex,

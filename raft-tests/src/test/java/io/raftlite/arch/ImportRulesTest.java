@@ -126,6 +126,8 @@ final class ImportRulesTest {
             .onlyDependOnClassesThat(areAmong(with(
                     OF_A_REPLICA,
                     "java.lang.reflect",
+                    "java.lang.annotation",
+                    "java.util.stream.IntStream",
                     "java.math",
                     "java.time",
                     "java.util.concurrent.CopyOnWriteArraySet",

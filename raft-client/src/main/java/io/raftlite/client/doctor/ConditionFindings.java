@@ -77,6 +77,10 @@ final class ConditionFindings {
                 problem(
                         "the snapshots of " + node + " fail, so its log keeps growing: " + detail,
                         "fix the cause; the node tries again by itself");
+            case REPLAY_DIFFERS ->
+                problem(
+                        "the program of " + node + " may have changed its data: " + detail,
+                        "stop the rollout, and start the release that wrote those entries; if this one is right, take a snapshot and restart the node");
             case DATA_CHECK_FAILING ->
                 problem(
                         node + " cannot read its own state: " + detail,

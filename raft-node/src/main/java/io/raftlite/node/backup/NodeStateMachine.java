@@ -127,6 +127,11 @@ public final class NodeStateMachine implements StateMachine {
         return query.equals(BARRIER) || (!tasks.isEmpty() && tasks.containsKey(query));
     }
 
+    /** Returns whether a command is a step of a restore, which the application does not see. */
+    public static boolean isReserved(ByteBuffer command) {
+        return RestoreProtocol.isReserved(command);
+    }
+
     /** Removes a query of {@link #taskQuery}. */
     public void removeTask(ByteBuffer taskQuery) {
         tasks.remove(taskQuery);

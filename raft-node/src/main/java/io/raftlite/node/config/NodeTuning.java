@@ -27,6 +27,7 @@ public record NodeTuning(
         Duration retryTimeout,
         Duration drain,
         Duration checkData,
+        boolean acceptsChangedProgram,
         Optional<BackupSchedule.Settings> backups,
         Bootstrap bootstrap,
         long firstIndex,

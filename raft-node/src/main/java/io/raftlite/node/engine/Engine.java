@@ -32,6 +32,7 @@ import io.raftlite.replica.Consistency;
 import io.raftlite.replica.LogLimit;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.VersionStatus;
+import io.raftlite.version.ProgramGuard;
 import io.undertow.server.HttpHandler;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -102,6 +103,7 @@ public final class Engine implements ReplicaInternals {
             NodeStateMachine machine,
             Optional<NodeDatabase> database,
             GroupLifecycle lifecycle,
+            ProgramGuard.Start program,
             boolean isFromBackup) {
         this.host = host;
         this.machine = machine;
@@ -137,7 +139,7 @@ public final class Engine implements ReplicaInternals {
 
         RaftConfig core = coreConfig(storage.member());
         this.stallTimeout = core.stallTimeout();
-        this.member = assemble(core, storage.member(), database);
+        this.member = assemble(core, storage.member(), database, program);
         this.replica = member.replica();
         this.persistedCommitIndex = replica.status().commitIndex();
         this.monitor = new StatusMonitor(replica.status(), host.background());
@@ -166,7 +168,8 @@ public final class Engine implements ReplicaInternals {
         return opened;
     }
 
-    private MemberAssembly assemble(RaftConfig core, MemberStorage storage, Optional<NodeDatabase> database) {
+    private MemberAssembly assemble(
+            RaftConfig core, MemberStorage storage, Optional<NodeDatabase> database, ProgramGuard.Start program) {
         LogLimit lines = host.logLines();
         transport.limitLog(() -> lines.takeLine(LogLimit.WARNING));
         meters.slowness().limitLog(() -> lines.takeLine(LogLimit.WARNING));
@@ -177,12 +180,14 @@ public final class Engine implements ReplicaInternals {
         return new MemberAssembly(
                 new MemberAssembly.Parts(
                         core, birth.initial(), storage, machine, messages, fetcher, bootstrap, options),
-                new MemberAssembly.Threads(loop, runner.applier(), runner::complete, new SystemClock()));
+                new MemberAssembly.Threads(loop, runner.applier(), runner::complete, new SystemClock()),
+                program);
     }
 
     private void start(boolean isOnlyFounder) {
         replica.pollVersionsWith(versions);
         bootstrap.start(member.bootstrap());
+        member.guard().ignore(NodeStateMachine::isReserved);
         replica.useBackupIndex(machine.restorable()::backupIndex);
         replica.limitPriority(priorityLimit());
         replica.prolongQueries(DatabaseQueries.TIMEOUT);

@@ -1,13 +1,20 @@
 package io.raftlite.node.group;
 
+import io.raftlite.driver.MemberAssembly;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.bootstrap.NodeBootstrap;
+import io.raftlite.node.catalog.GroupEntry;
 import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.Program;
+import io.raftlite.version.ProgramGuard;
+import io.raftlite.version.ProgramStore;
 import java.util.Optional;
 
 /**
@@ -17,21 +24,58 @@ import java.util.Optional;
  * @param machine the program's state machine, or that of its database
  */
 record GroupData(
-        Birth birth, Optional<DataDirectory> directory, StateMachine machine, Optional<NodeDatabase> database) {
+        Birth birth,
+        Optional<DataDirectory> directory,
+        StateMachine machine,
+        Optional<NodeDatabase> database,
+        ProgramGuard.Start program) {
     /** @param given what the catalog has decided, for a group that it has created */
     static GroupData open(
             NodeHost host, NodeConfig config, StateMachine machine, Optional<NodeBootstrap.CatalogIdentity> given)
             throws NodeException {
+        Program program = MemberAssembly.programOf(machine, config.settings().acceptsChangedProgram());
         Birth birth = given.isPresent()
                 ? given.get().birth()
                 : NodeBootstrap.of(config, host.config().data(), host.security().peers());
         Optional<NodeDatabase> database = NodeBootstrap.database(host, config, machine);
         StateMachine driven = database.<StateMachine>map(NodeDatabase::state).orElse(machine);
         if (config.inMemory()) {
-            return new GroupData(birth, Optional.empty(), driven, database);
+            return new GroupData(
+                    birth,
+                    Optional.empty(),
+                    driven,
+                    database,
+                    ProgramGuard.Start.unrecorded(program, isFromBackup(given) ? 0 : 1));
         }
+        // The tests of this library cover the releases of its own machines, and an operator could not correct them.
+        boolean isOwn = machine instanceof StoreReport || config.group().isCatalog();
+        long firstIndex = firstIndex(config, given);
+        // This comes first, because opening the directory may apply a recovery or open a database.
+        ProgramGuard.Start start = isOwn
+                ? ProgramGuard.Start.unrecorded(program, firstIndex)
+                : NodeBootstrap.readProgram(config, program, firstIndex);
         DataDirectory directory = NodeBootstrap.open(host, config, birth, driven, database, given);
-        return new GroupData(directory.birth(), Optional.of(directory), driven, database);
+        Optional<ProgramStore> store =
+                isOwn ? Optional.empty() : DiskStorage.of(directory).programStore();
+        start = directory.isNew() ? ProgramGuard.Start.unrecorded(program, firstIndex) : start;
+        return new GroupData(directory.birth(), Optional.of(directory), driven, database, start.storingIn(store));
+    }
+
+    /** See {@link ProgramGuard.Start#firstIndex}. A log that has read a backup begins above index 1. */
+    private static long firstIndex(NodeConfig config, Optional<NodeBootstrap.CatalogIdentity> given) {
+        if (isFromBackup(given)) {
+            return 0;
+        }
+        return given.map(NodeBootstrap.CatalogIdentity::firstIndex)
+                .orElse(
+                        config.settings().restore().isPresent()
+                                ? 1
+                                : config.settings().firstIndex());
+    }
+
+    private static boolean isFromBackup(Optional<NodeBootstrap.CatalogIdentity> given) {
+        return given.filter(group -> group.firstIndex() == GroupEntry.FROM_BACKUP)
+                .isPresent();
     }
 
     boolean isDiskFull() {

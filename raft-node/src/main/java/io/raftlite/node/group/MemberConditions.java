@@ -18,6 +18,7 @@ import static io.raftlite.protocol.ConditionCode.PROTOCOL_STALLED;
 import static io.raftlite.protocol.ConditionCode.RECOVERED_ELSEWHERE;
 import static io.raftlite.protocol.ConditionCode.RECOVERY_HELD;
 import static io.raftlite.protocol.ConditionCode.REFUSED;
+import static io.raftlite.protocol.ConditionCode.REPLAY_DIFFERS;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_DAMAGED;
 import static io.raftlite.protocol.ConditionCode.SNAPSHOT_FAILING;
 import static io.raftlite.protocol.ConditionCode.STEPPED_ASIDE;
@@ -122,6 +123,7 @@ public final class MemberConditions implements GroupChecks.Group {
         add(all, LOG_DAMAGED, files.logDamage());
         add(all, SNAPSHOT_DAMAGED, files.snapshotDamage());
         add(all, SNAPSHOT_FAILING, engine.member().snapshotFailure());
+        add(all, REPLAY_DIFFERS, engine.member().guard().difference());
         add(all, DATA_CHECK_FAILING, digestFailure);
         add(all, BACKUP_FAILING, schedule.flatMap(BackupSchedule::failure));
         add(all, TASK_FAILING, engine.meters().taskFailures().explanation(System.nanoTime()));

@@ -163,6 +163,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
                 machine,
                 data.database(),
                 lifecycle,
+                data.program(),
                 isFromBackup);
     }
 

@@ -112,6 +112,7 @@ public final class Shutdown {
             // A web handler that closes its node is interrupted itself. An interrupt must not disturb closing the
             // files.
             isInterrupted |= Thread.interrupted();
+            group.engine.member().guard().close();
             group.directory.ifPresent(data -> close(group.name, data));
             group.lifecycle.close();
             group.hooks.endListeners();

@@ -244,6 +244,10 @@ public final class DataDirectory implements AutoCloseable {
         outdated = proof;
     }
 
+    ProgramFiles programFiles() {
+        return new ProgramFiles(directory, new FileDisk(directory, diskFailure::complete));
+    }
+
     private void mark(String name, String reason) throws IOException {
         mark(new FileDisk(directory, diskFailure::complete), name, reason);
     }
@@ -291,7 +295,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns whether this is a temporary file of a process that was killed. */
     static boolean isLeftover(String name) {
-        return LEFTOVER.matcher(name).matches()
+        return (LEFTOVER.matcher(name).matches() && !name.equals(ProgramFiles.LAST_RUN))
+                || name.equals(ProgramFiles.TEMPORARY)
                 || name.equals(IDENTITY_TEMPORARY)
                 || name.equals(OutdatedFile.TEMPORARY)
                 || name.equals(DiskBench.FILE);
@@ -350,6 +355,9 @@ public final class DataDirectory implements AutoCloseable {
         }
         // An operator may have deleted only the identity and the log.
         disk.delete(OutdatedFile.NAME);
+        if (disk.list().contains(ProgramFiles.LAST_RUN)) {
+            disk.delete(ProgramFiles.LAST_RUN);
+        }
         long incarnation = RANDOM.nextLong(1, Member.NO_DISK);
         LogRecovery.create(disk, EntryId.requireInRange("incarnation", incarnation), segmentBytes);
         IdentityFile identity = new IdentityFile(birth, incarnation);

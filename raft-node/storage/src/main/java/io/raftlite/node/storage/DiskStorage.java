@@ -13,6 +13,7 @@ import io.raftlite.driver.SnapshotStream;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.Storage;
+import io.raftlite.version.ProgramStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -102,6 +103,11 @@ public final class DiskStorage implements MemberStorage {
     @Override
     public void storeOutdated(Optional<Outdated> proof) throws IOException {
         data.storeOutdated(proof);
+    }
+
+    @Override
+    public Optional<ProgramStore> programStore() {
+        return Optional.of(data.programFiles());
     }
 
     @Override

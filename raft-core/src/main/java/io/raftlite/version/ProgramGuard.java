@@ -1,0 +1,287 @@
+package io.raftlite.version;
+
+import io.raftlite.Entry;
+import io.raftlite.EntryId;
+import io.raftlite.RaftConfig;
+import io.raftlite.RecoveredState;
+import io.raftlite.SnapshotMeta;
+import io.raftlite.version.RunRecord.Mark;
+import io.raftlite.version.RunRecord.Results;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the replay of a member's log with its last run, and maintains its {@link ProgramStore}.
+ *
+ * <pre>
+ *   snapshot ─► replay up to the last command of the last run ─► the same checksum? ─► store this release ─► … ─► store this run
+ * </pre>
+ *
+ * <p>Nothing is stored before the replay has passed, so a release that fails leaves the records of its predecessor.
+ */
+public final class ProgramGuard implements ApplyObserver {
+    /**
+     * What a member starts with.
+     *
+     * @param store empty if nothing is kept
+     * @param firstIndex the first index of a log that begins with the empty state; 0 if this log is known to begin with a backup
+     */
+    public record Start(
+            Program program,
+            Optional<ProgramStore> store,
+            ProgramRecord before,
+            Optional<RunRecord> lastRun,
+            long firstIndex) {
+        public static Start unrecorded(Program program, long firstIndex) {
+            return new Start(program, Optional.empty(), ProgramRecord.NONE, Optional.empty(), firstIndex);
+        }
+
+        public Start storingIn(Optional<ProgramStore> opened) {
+            return new Start(program, opened, before, lastRun, firstIndex);
+        }
+
+        /** Reads the records; throws like {@link Program#requireReads}. */
+        public static Start read(Program program, Optional<ProgramStore> store, long firstIndex) throws IOException {
+            if (store.isEmpty()) {
+                return unrecorded(program, firstIndex);
+            }
+            program.requireReads(store.get());
+            return new Start(
+                    program,
+                    store,
+                    store.get().program().orElse(ProgramRecord.NONE),
+                    store.get().lastRun(),
+                    firstIndex);
+        }
+    }
+
+    private static final Logger logger = LoggerFactory.getLogger(ProgramGuard.class);
+
+    private final String name;
+    private final String owner;
+    private final Program program;
+    private final Optional<ProgramStore> store;
+    private final ProgramRecord record;
+    private final boolean sumsResults;
+    private final ResultChecksum checksum;
+    private final long baseIndex;
+    private final long heldUntil;
+    private final boolean isRollback;
+    private Predicate<ByteBuffer> isIgnored = command -> false;
+
+    /** The results of the last run, until the replay has reached or skipped their end. */
+    private @Nullable Results expected;
+
+    /** Whether the last run stays stored although this one differs, so that a restart warns again and a rollback does not. */
+    private boolean keepsLastRun;
+
+    /** What a shutdown stores; null until the replay has passed. */
+    private volatile @Nullable RunRecord run;
+
+    private volatile Optional<String> difference = Optional.empty();
+
+    // Guarded by this.
+    private boolean isRecordStored;
+    private Optional<RunRecord> storedRun;
+    private boolean isClosed;
+
+    /** @param hasDatabase whether the state is in a database, which replays no command */
+    public ProgramGuard(Start start, RaftConfig config, RecoveredState log, boolean hasDatabase) {
+        this.name = config.name();
+        this.owner = config.cluster() + "/" + config.incarnation();
+        this.program = start.program;
+        this.store = start.store;
+        this.storedRun = start.lastRun;
+        this.sumsResults = store.isPresent() && !hasDatabase;
+        this.baseIndex = log.base().index();
+        boolean founds = !config.joined() && isUnused(log, start.firstIndex);
+        this.record = new ProgramRecord(
+                program.schema(), program.existing(), founds ? program.latest() : start.before.foundedWith());
+        this.isRecordStored = record.equals(start.before);
+
+        Optional<Results> last = start.lastRun
+                .filter(before -> sumsResults && before.owner().equals(owner))
+                .map(RunRecord::results)
+                .filter(results -> hasEntry(log, results.last()));
+        Optional<Mark> atBase = last.flatMap(results -> results.marks().stream()
+                .filter(mark -> mark.index() == log.base().index())
+                .findAny());
+        this.checksum = new ResultChecksum(atBase.orElse(new Mark(baseIndex, 0)));
+        this.expected = atBase.isPresent() ? last.orElseThrow() : null;
+        // The release that is rolled back may be the faulty one, so its results must not keep its predecessor from
+        // starting.
+        this.isRollback =
+                program.latest() < start.lastRun.map(RunRecord::latest).orElse(0);
+        boolean refuses = program.latest() > 0 && !isRollback && !program.acceptsChanges();
+        this.heldUntil = refuses && expected != null ? expected.last().index() : 0;
+        if (founds) {
+            store(false);
+        }
+    }
+
+    private static boolean isUnused(RecoveredState log, long firstIndex) {
+        SnapshotMeta base = log.base();
+        return log.lastIndex() == base.index()
+                && base.index() == firstIndex - 1
+                && base.configurationIndex() == 0
+                && base.configuration().recoveries() == 0;
+    }
+
+    private static boolean hasEntry(RecoveredState log, EntryId entry) {
+        return entry.index() > log.base().index()
+                && entry.index() <= log.lastIndex()
+                && log.termStarts().stream()
+                        .filter(first -> first.index() <= entry.index())
+                        .reduce((earlier, later) -> later)
+                        .filter(first -> first.term() == entry.term())
+                        .isPresent();
+    }
+
+    /**
+     * Returns the log with all entries committed that reads wait for. The last run has applied them, but the stored commit index lags, and a
+     * member without a leader would otherwise serve no stale read.
+     */
+    public RecoveredState withKnownCommit(RecoveredState log) {
+        return heldUntil <= log.commitHint()
+                ? log
+                : new RecoveredState(
+                        log.hardState(),
+                        heldUntil,
+                        log.base(),
+                        log.configurations(),
+                        log.termStarts(),
+                        log.lastIndex(),
+                        log.tail());
+    }
+
+    /** Leaves out the commands of the library, whose results may quote an exception. Call it before the member starts. */
+    public void ignore(Predicate<ByteBuffer> commands) {
+        isIgnored = commands;
+    }
+
+    /** Returns whether this release has founded the log, with the empty state. */
+    public boolean isNewGroup() {
+        return program.latest() > 0 && record.foundedWith() == program.latest();
+    }
+
+    /** Returns how the replay has differed from the last run, if the member runs all the same. Thread-safe. */
+    public Optional<String> difference() {
+        return difference;
+    }
+
+    @Override
+    public long heldUntil() {
+        return heldUntil;
+    }
+
+    @Override
+    public void applied(Entry entry, ByteBuffer command, ByteBuffer result) {
+        if (sumsResults && !isIgnored.test(command)) {
+            checksum.add(entry, result);
+            compareAt(entry.index());
+        }
+    }
+
+    private void compareAt(long index) {
+        if (expected == null || index < expected.last().index()) {
+            return;
+        }
+        if (checksum.results().sum() != expected.sum()) {
+            differs("the replay of the entries " + (baseIndex + 1) + " to "
+                    + expected.last().index() + " gives other results than the last run");
+        }
+        expected = null;
+    }
+
+    private void differs(String fact) {
+        if (heldUntil > 0) {
+            throw new IllegalStateException(
+                    fact + ": a rule has changed without a test of entry.version(), or apply is not deterministic."
+                            + " The data is intact, and the previous release still starts. " + Program.OVERRIDE
+                            + ", also to leave a faulty release");
+        }
+        logger.warn("{} [STATE] {}: a rule of the program has changed, or apply is not deterministic", name, fact);
+        if (!program.acceptsChanges()) {
+            difference = Optional.of(fact);
+            keepsLastRun = program.latest() == 0 && !isRollback;
+        }
+    }
+
+    @Override
+    public void reached(long index, boolean hasRisen) {
+        compareAt(index);
+        if (expected != null || store.isEmpty()) {
+            return;
+        }
+        RunRecord before = run;
+        run = current(hasRisen);
+        if (before == null || before.hasRisen() != hasRisen) {
+            // Otherwise a crash would forget the rise, or bring back results that were overruled.
+            store(hasRisen || program.acceptsChanges());
+        }
+    }
+
+    private RunRecord current(boolean hasRisen) {
+        return keepsLastRun ? storedRun() : new RunRecord(owner, program.latest(), hasRisen, checksum.results());
+    }
+
+    private synchronized RunRecord storedRun() {
+        return storedRun.orElseThrow();
+    }
+
+    @Override
+    public void captured(long index) {
+        checksum.mark(index);
+        keepsLastRun = false;
+        RunRecord before = run;
+        if (before != null) {
+            run = current(before.hasRisen());
+        }
+    }
+
+    @Override
+    public void restored(long index) {
+        if (index != baseIndex) {
+            checksum.restart(index);
+            expected = null;
+            keepsLastRun = false;
+        }
+    }
+
+    /** Stores this run, before the storage is closed. Thread-safe; blocks. */
+    public synchronized void close() {
+        RunRecord last = run;
+        if (last != null) {
+            store(last.hasRisen() || last.results().last().index() > 0);
+        }
+        isClosed = true;
+    }
+
+    /** A full disk must not halt the member; the shutdown tries again. */
+    private synchronized void store(boolean withRun) {
+        if (isClosed || store.isEmpty()) {
+            return;
+        }
+        try {
+            if (!isRecordStored) {
+                store.get().store(record);
+                isRecordStored = true;
+            }
+            Optional<RunRecord> now = Optional.ofNullable(run);
+            if (withRun && now.isPresent() && !now.equals(storedRun)) {
+                store.get().store(now.get());
+                storedRun = now;
+            }
+        } catch (IOException failure) {
+            logger.warn(
+                    "{} [DISK] cannot store what the next start compares its program with: {}",
+                    name,
+                    failure.toString());
+        }
+    }
+}

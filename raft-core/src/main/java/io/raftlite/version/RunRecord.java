@@ -1,0 +1,52 @@
+package io.raftlite.version;
+
+import io.raftlite.EntryId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a member had applied when it stopped.
+ *
+ * @param owner the cluster id and the incarnation; a recovery changes the former, and may replace entries
+ * @param latest the latest version of the program; 0 if it declares none
+ */
+public record RunRecord(String owner, int latest, boolean hasRisen, Results results) {
+    /** The {@link ResultChecksum} at the index of a snapshot, from which a replay may begin. */
+    public record Mark(long index, long sum) {}
+
+    /** The {@link ResultChecksum} after the {@code last} command, and at the latest snapshots. */
+    public record Results(EntryId last, long sum, List<Mark> marks) {}
+
+    public void writeTo(DataOutputStream out) throws IOException {
+        out.writeUTF(owner);
+        out.writeInt(latest);
+        out.writeBoolean(hasRisen);
+        out.writeLong(results.last.index());
+        out.writeLong(results.last.term());
+        out.writeLong(results.sum);
+        out.writeInt(results.marks.size());
+        for (Mark mark : results.marks) {
+            out.writeLong(mark.index);
+            out.writeLong(mark.sum);
+        }
+    }
+
+    public static RunRecord readFrom(DataInputStream in) throws IOException {
+        return new RunRecord(
+                in.readUTF(),
+                in.readInt(),
+                in.readBoolean(),
+                new Results(new EntryId(in.readLong(), in.readLong()), in.readLong(), readMarks(in)));
+    }
+
+    private static List<Mark> readMarks(DataInputStream in) throws IOException {
+        List<Mark> marks = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            marks.add(new Mark(in.readLong(), in.readLong()));
+        }
+        return List.copyOf(marks);
+    }
+}
