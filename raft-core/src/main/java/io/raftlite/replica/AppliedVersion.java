@@ -1,6 +1,7 @@
 package io.raftlite.replica;
 
 import io.raftlite.SnapshotMeta;
+import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
 import java.util.Optional;
 
@@ -74,11 +75,28 @@ final class AppliedVersion {
                 snapshot.configurationIndex() > 0 || snapshot.configuration().recoveries() > 0;
     }
 
-    private void requireKnown(int version) {
+    /** Takes the version of a state that no entry of this log has led to, such as that of a backup. */
+    void beginAt(int version) {
+        if (version != existing) {
+            requireKnown(version);
+        }
+        risenTo = riseOf(version);
+    }
+
+    /** Returns what {@link #risenTo} is for a state of this version. */
+    int riseOf(int version) {
+        return version > existing ? version : VersionEntry.NONE;
+    }
+
+    int existing() {
+        return existing;
+    }
+
+    void requireKnown(int version) {
         if (declared.isEmpty() || version > declared.get().latest() || version < existing) {
             String known = declared.map(own -> "knows the versions " + existing + " to " + own.latest())
                     .orElse("declares no versions");
-            throw new IllegalArgumentException("the group has version " + version + ", and this program " + known
+            throw new UnknownVersionException("the group has version " + version + ", and this program " + known
                     + "; its data is intact: start it with a release that knows version " + version);
         }
     }

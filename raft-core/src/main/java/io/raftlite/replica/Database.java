@@ -2,6 +2,7 @@ package io.raftlite.replica;
 
 import io.raftlite.replica.BatchRecord.Result;
 import io.raftlite.replica.DatabaseStore.Replacement;
+import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -38,6 +39,10 @@ final class Database {
 
     private final DurableStateMachine machine;
     private final DatabaseStore store;
+
+    /** The version of the state in the database. Like its index, it may be ahead of the replica. */
+    private final AppliedVersion version;
+
     private Deque<Long> keys = new ArrayDeque<>();
     private long owner;
     private long index;
@@ -47,6 +52,7 @@ final class Database {
     Database(DurableStateMachine machine, DatabaseStore store) {
         this.machine = machine;
         this.store = store;
+        this.version = new AppliedVersion(machine.declaredVersions());
     }
 
     /** Opens the current database, and returns its records with the results after an index. */
@@ -56,6 +62,7 @@ final class Database {
         StoredRecords stored = StoredRecords.read(machine, after);
         keys = new ArrayDeque<>(stored.keys());
         index = stored.index();
+        version.rose(stored.risenTo());
         resultsAfter = stored.resultsAfter();
         if (stored.isEmpty()) {
             // An empty first record stores the owner, so that from now on a copy of this database differs from a new
@@ -68,6 +75,10 @@ final class Database {
     private void openIn(Path directory) throws Exception {
         machine.open(directory);
         isOpen = true;
+    }
+
+    AppliedVersion version() {
+        return version;
     }
 
     /** Returns the index of the last commit. */
@@ -87,7 +98,12 @@ final class Database {
             obsolete.add(keys.element());
             resultsAfter = Math.max(resultsAfter, keys.remove());
         }
-        machine.commit(at, new BatchRecord(isAheadOfLog, owner, index, results).encode(), obsolete);
+        machine.commit(
+                at,
+                new BatchRecord(isAheadOfLog, owner, index, results)
+                        .afterRise(version.risenTo())
+                        .encode(),
+                obsolete);
         keys.add(at);
         index = at;
     }
@@ -103,6 +119,7 @@ final class Database {
                         owner,
                         snapshot,
                         StoredRecords.read(machine, snapshot).results())
+                .afterRise(version.risenTo())
                 .encode();
         return out -> {
             DataOutputStream data = new DataOutputStream(out);
@@ -123,21 +140,34 @@ final class Database {
                 long at = in.readLong();
                 BatchRecord record = BatchRecord.decode(at, in.readNBytes(in.readInt()), snapshot);
                 stored = StoredRecords.of(at, record);
-                machine.restore(at, in);
+                machine.restore(new ApplyContext(at, 0, requireKnown(stored)), in);
             } else {
                 stored = StoredRecords.read(machine, snapshot);
+                requireKnown(stored);
             }
             if (stored.isEmpty() || stored.index() < snapshot || stored.resultsAfter() > snapshot) {
                 throw new IllegalStateException("the leader's copy of the database is at index " + stored.index()
                         + ", and does not fit its snapshot of " + snapshot
                         + ": copyTo must copy the latest commit with all records, into files that open finds");
             }
-            return new First(stored.index(), new BatchRecord(true, owner, snapshot, stored.results()));
+            return new First(
+                    stored.index(),
+                    new BatchRecord(true, owner, snapshot, stored.results()).afterRise(stored.risenTo()));
         });
     }
 
+    /** Returns the version of a received state, which may be higher than that of its snapshot. */
+    private int requireKnown(StoredRecords received) {
+        if (received.risenTo() == VersionEntry.NONE) {
+            return version.existing();
+        }
+        version.requireKnown(received.risenTo());
+        return received.risenTo();
+    }
+
     /** Replaces the database with the state in a snapshot of a machine in memory. */
-    void migrate(long snapshot, InputStream content) throws Exception {
+    void build(ApplyContext last, InputStream content) throws Exception {
+        long snapshot = last.index();
         // The first snapshot of a log that begins at a later index is empty, and stands for the initial state.
         PushbackInputStream in = new PushbackInputStream(content);
         int first = in.read();
@@ -147,9 +177,13 @@ final class Database {
         Replacement next = store.unpack(in);
         var unused = replaceBy(next, () -> {
             if (first >= 0) {
-                fill(next, snapshot);
+                fill(next, last, last.version());
+            } else {
+                migrate(last, version.existing());
             }
-            return new First(snapshot, new BatchRecord(false, owner, snapshot, List.of()));
+            return new First(
+                    snapshot,
+                    new BatchRecord(false, owner, snapshot, List.of()).afterRise(version.riseOf(last.version())));
         });
     }
 
@@ -157,7 +191,8 @@ final class Database {
      * Replaces the database with the state in a backup, as the command of an index. The results after the snapshot move
      * to the new database, because a restart still needs them for the sessions.
      */
-    void restore(long at, InputStream backup, long snapshot) throws Exception {
+    void restore(ApplyContext entry, int backupVersion, InputStream backup, long snapshot) throws Exception {
+        long at = entry.index();
         List<Result> results =
                 new ArrayList<>(StoredRecords.read(machine, snapshot).results());
         results.add(new Result(at, 0, new byte[0]));
@@ -171,8 +206,8 @@ final class Database {
         machine.sync();
         try {
             var unused = replaceBy(next, () -> {
-                fill(next, at);
-                return new First(at, new BatchRecord(false, owner, snapshot, results));
+                fill(next, entry, backupVersion);
+                return new First(at, new BatchRecord(false, owner, snapshot, results).afterRise(version.risenTo()));
             });
         } catch (RefusedException refused) {
             openIn(store.current());
@@ -187,7 +222,7 @@ final class Database {
      * @return why the machine cannot use the backup; empty if it can
      * @throws Exception if the current database has failed
      */
-    Optional<Throwable> tryOut(Replacement next) throws Exception {
+    Optional<Throwable> tryOut(Replacement next, int backupVersion, long timeMillis) throws Exception {
         try {
             store.awaitReaders();
         } catch (IllegalStateException busy) {
@@ -200,7 +235,10 @@ final class Database {
         try {
             openIn(next.directory());
             try {
-                fill(next, index + 1);
+                fill(
+                        next,
+                        new ApplyContext(index + 1, timeMillis, Math.max(backupVersion, version.inForce())),
+                        backupVersion);
                 machine.commit(index + 1, new BatchRecord(false, owner, index, List.of()).encode(), storedKeys());
                 machine.sync();
                 damage = digestFailure();
@@ -235,16 +273,30 @@ final class Database {
         }
     }
 
-    private void fill(Replacement next, long at) throws Exception {
+    /** Gives the open replacement its state, which has the version {@code from}, and migrates that to the version of an entry. */
+    private void fill(Replacement next, ApplyContext entry, int from) throws Exception {
         if (next.stream().isPresent()) {
             try {
-                machine.restore(at, next.stream().get());
+                machine.restore(
+                        new ApplyContext(entry.index(), entry.timeMillis(), from),
+                        next.stream().get());
             } catch (IOException unreadable) {
                 throw new RefusedException(unreadable);
             }
         } else if (storedKeys().isEmpty()) {
             throw new RefusedException(new IOException(
                     "its files are not a database of " + machine.getClass().getName()));
+        }
+        migrate(entry, from);
+    }
+
+    private void migrate(ApplyContext entry, int from) throws Exception {
+        for (int last = from; last < entry.version(); last++) {
+            // A machine may expect a commit after its restore. The replacement is not installed yet, so no crash
+            // exposes this step.
+            machine.commit(
+                    entry.index(), new BatchRecord(false, owner, entry.index(), List.of()).encode(), storedKeys());
+            machine.migrate(new ApplyContext(entry.index(), entry.timeMillis(), last + 1));
         }
     }
 
@@ -278,6 +330,7 @@ final class Database {
         openIn(store.current());
         keys = new ArrayDeque<>(List.of(first.index));
         index = first.index;
+        version.rose(first.record.risenTo());
         resultsAfter = first.record.previous();
         return first.record.results();
     }

@@ -156,14 +156,20 @@ public final class DurableState implements StateMachine {
 
     /** Builds the database from the snapshot of a machine in memory, unless that was done before. */
     @Override
-    public void restore(long snapshot, InputStream content) {
+    public void restore(ApplyContext last, InputStream content) {
+        long snapshot = last.index();
         run(() -> {
             if (!covers(snapshot)) {
-                database.migrate(snapshot, content);
+                database.build(last, content);
                 expect(List.of());
             }
             startAt(snapshot);
         });
+    }
+
+    @Override
+    public void restore(long snapshot, InputStream content) {
+        restore(new ApplyContext(snapshot, 0, database.version().existing()), content);
     }
 
     @Override
@@ -184,17 +190,27 @@ public final class DurableState implements StateMachine {
 
     /** Like {@link #begin(long, long, InputStream)}, with the keys of {@link Replica#initial(StateMachine, long, long, ByteBuffer)}. */
     public Snapshot begin(long incarnation, long index, long timeMillis, ByteBuffer keyHashes, InputStream backup) {
+        return begin(
+                incarnation,
+                new ApplyContext(index, timeMillis, database.version().existing()),
+                keyHashes,
+                backup);
+    }
+
+    /** Like {@link #begin(long, long, long, ByteBuffer, InputStream)}, for a backup of the version of {@code last}. The log begins with it. */
+    public Snapshot begin(long incarnation, ApplyContext last, ByteBuffer keyHashes, InputStream backup) {
+        Applier applier = new Applier(this, Optional.of(this), () -> 0, SessionMemory.UNLIMITED);
+        applier.version().beginAt(last.version());
         return call(() -> {
             try {
                 var unused = database.open(incarnation, 0);
                 boolean hasDigest = database.digestFailure().isEmpty();
-                database.migrate(index, backup);
+                database.build(last, backup);
                 Optional<Throwable> damage = hasDigest ? database.digestFailure() : Optional.empty();
                 if (damage.isPresent()) {
                     throw new IllegalStateException("the database cannot be read: " + damage.get(), damage.get());
                 }
-                return new Applier(this, Optional.of(this), () -> 0, SessionMemory.UNLIMITED)
-                        .initial(index, timeMillis, keyHashes);
+                return applier.initial(last.index(), last.timeMillis(), keyHashes);
             } finally {
                 database.close();
             }
@@ -210,8 +226,13 @@ public final class DurableState implements StateMachine {
      * @throws IllegalStateException if the database itself has failed; the replica must halt
      */
     public Optional<Throwable> tryOut(DatabaseStore.Replacement backup) {
+        return tryOut(backup, database.version().existing());
+    }
+
+    /** Like {@link #tryOut(DatabaseStore.Replacement)}, for a backup of a version. The trial of an older one includes its migration. */
+    public Optional<Throwable> tryOut(DatabaseStore.Replacement backup, int backupVersion) {
         endBatch();
-        return call(() -> database.tryOut(backup));
+        return call(() -> database.tryOut(backup, backupVersion, latestTimeMillis));
     }
 
     /**
@@ -220,6 +241,22 @@ public final class DurableState implements StateMachine {
      * @throws IOException if the machine cannot read the backup; the state is unchanged then
      */
     public void replace(long at, InputStream backup) throws IOException {
+        replace(
+                new ApplyContext(at, latestTimeMillis, stateVersion()),
+                database.version().existing(),
+                backup);
+    }
+
+    /**
+     * Like {@link #replace(long, InputStream)}, for a backup of the entry's version or an older one. It is migrated before it replaces the
+     * database, so a crash leaves the old state or the migrated one.
+     */
+    public void replace(ApplyContext entry, int backupVersion, InputStream backup) throws IOException {
+        if (backupVersion > entry.version()) {
+            throw new IllegalArgumentException(
+                    "the backup has version " + backupVersion + "; raise the group to it first");
+        }
+        long at = entry.index();
         requireNotFailed();
         if (at <= database.index()) {
             if (replay.isEmpty() || replay.element().index() != at) {
@@ -232,7 +269,7 @@ public final class DurableState implements StateMachine {
         endBatch();
         Optional<IOException> refusal = call(() -> {
             try {
-                database.restore(at, backup, snapshotIndex);
+                database.restore(entry, backupVersion, backup, snapshotIndex);
                 return Optional.empty();
             } catch (Database.RefusedException refused) {
                 return Optional.of(refused.reason);
@@ -266,6 +303,7 @@ public final class DurableState implements StateMachine {
                 VersionEntry.raising(entry.version()).head(),
                 () -> {
                     machine.migrate(entry);
+                    database.version().rose(entry.version());
                     return ByteBuffer.allocate(0);
                 });
     }
@@ -356,6 +394,11 @@ public final class DurableState implements StateMachine {
         requireNotFailed();
         endBatch();
         return database.index();
+    }
+
+    /** Returns the version of the state in the database. Like {@link #commitIndex}, it may be ahead of the replica. Thread-safe. */
+    public int stateVersion() {
+        return database.version().inForce();
     }
 
     /** Returns the log time of the last command since the start; 0 if there was none. */

@@ -21,8 +21,10 @@ import io.raftlite.Transport;
 import io.raftlite.version.ApplyObserver;
 import io.raftlite.version.VersionEntry;
 import io.raftlite.version.VersionPoll;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -226,6 +229,26 @@ public final class Replica {
      */
     public static Snapshot initial(StateMachine machine, long index, long timeMillis, ByteBuffer keyHashes) {
         return new Applier(machine).initial(index, timeMillis, keyHashes);
+    }
+
+    /** Like {@link #initial(StateMachine, long, long, ByteBuffer)}, for a state of the version of {@code last}. The log begins with it. */
+    public static Snapshot initial(StateMachine machine, ApplyContext last, ByteBuffer keyHashes) {
+        Applier applier = new Applier(machine);
+        applier.version().beginAt(last.version());
+        return applier.initial(last.index(), last.timeMillis(), keyHashes);
+    }
+
+    /**
+     * For this library only: gives a new machine in memory a snapshot, and returns what applies the entries after it, on the caller's thread.
+     * Both throw what would halt a replica.
+     */
+    public static Consumer<Entry> dryRun(
+            StateMachine machine, LongSupplier restoreIndex, SnapshotMeta base, InputStream content) {
+        Applier applier = new Applier(machine, Optional.empty(), restoreIndex, SessionMemory.UNLIMITED);
+        if (base.index() > 0) {
+            var unused = applier.restore(base, content);
+        }
+        return entry -> applier.apply(List.of(entry), Collections.singletonList(null), Runnable::run);
     }
 
     /** Returns 16 bytes for each of the last idempotency keys with a stored result, at most {@code limit}. Call it on the applier's thread. */

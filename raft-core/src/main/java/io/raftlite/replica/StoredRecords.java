@@ -1,6 +1,7 @@
 package io.raftlite.replica;
 
 import io.raftlite.replica.BatchRecord.Result;
+import io.raftlite.version.VersionEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,12 @@ import java.util.TreeMap;
  * @param isAheadOfLog whether the latest record allows the database to be ahead of the log
  * @param resultsAfter the index after which the result of every command is stored
  * @param results the stored results that the reader has asked for, in the order of the log
+ * @param risenTo the version of the last rise in the database, or {@link VersionEntry#NONE}
  */
-record StoredRecords(List<Long> keys, long owner, boolean isAheadOfLog, long resultsAfter, List<Result> results) {
-    private static final StoredRecords OF_NEW_DATABASE = new StoredRecords(List.of(), 0, false, 0, List.of());
+record StoredRecords(
+        List<Long> keys, long owner, boolean isAheadOfLog, long resultsAfter, List<Result> results, int risenTo) {
+    private static final StoredRecords OF_NEW_DATABASE =
+            new StoredRecords(List.of(), 0, false, 0, List.of(), VersionEntry.NONE);
 
     /** Reads all records of a database, and keeps the results after the index {@code after}. */
     static StoredRecords read(DurableStateMachine machine, long after) throws Exception {
@@ -51,7 +55,8 @@ record StoredRecords(List<Long> keys, long owner, boolean isAheadOfLog, long res
                 latest.owner(),
                 latest.isAheadOfLog(),
                 start.getValue().previous(),
-                results);
+                results,
+                latest.risenTo());
     }
 
     /** Follows the chain back from the latest record, and returns the earliest record that it reaches. */

@@ -104,13 +104,24 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     }
 
     /**
-     * Checks whether a node could start, and changes nothing.
+     * Checks whether a node could start, and changes nothing. A program with its own state machine {@linkplain #check(NodeConfig,
+     * StateMachine) passes that too}: without it, data is refused once its version has risen.
      *
      * @return the id of its cluster
      * @throws NodeException saying what to do, if it could not
      */
     public static String check(NodeConfig config) throws NodeException {
         return NodeBootstrap.check(config);
+    }
+
+    /**
+     * Like {@link #check(NodeConfig)}, and also checks that the program knows the versions in the snapshot and the log. A machine in memory
+     * then reads the snapshot and applies the log, on this thread. A database is not opened.
+     *
+     * @param machine a new one, which must not be used for a node afterwards
+     */
+    public static String check(NodeConfig config, StateMachine machine) throws NodeException {
+        return NodeBootstrap.check(requireNonNull(config, "config"), requireNonNull(machine, "machine"));
     }
 
     /**

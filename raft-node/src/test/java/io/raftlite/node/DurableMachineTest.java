@@ -172,22 +172,27 @@ class DurableMachineTest {
     @Tag("long")
     void a_sole_survivor_keeps_a_database_that_is_ahead_of_its_log() throws Exception {
         NodeConfig standby = joining();
-        try (RaftNode a = start(new DurableSum(true))) {
+        ConfigurationChange addition = ConfigurationChange.of(
+                new ConfigurationChange.Add(NodeId.of("B"), standby.advertise().toString(), false));
+        try (RaftNode a = start(new VersionedSum(true, 2))) {
             add(a, 1);
-            a.change(ConfigurationChange.of(new ConfigurationChange.Add(
-                            NodeId.of("B"), standby.advertise().toString(), false)))
-                    .get(1, MINUTES);
+            a.change(addition).get(1, MINUTES);
             a.takeSnapshot().get(1, MINUTES);
         }
-        DurableSum lost = new DurableSum(true);
+        DurableSum lost = new VersionedSum(true, 2);
         try (RaftNode a = start(lost)) {
             add(a, 10);
+            // The entry of a rise is among those that the survivor lacks. No member may be down for it.
+            a.change(ConfigurationChange.of(new ConfigurationChange.Remove(NodeId.of("B"))))
+                    .get(1, MINUTES);
+            a.raiseVersion(2).get(1, MINUTES);
+            a.change(addition).get(1, MINUTES);
             // No survivor knows how much log time has passed since the snapshot.
             long laterMillis = lost.timeMillis + 500;
             while (lost.timeMillis < laterMillis) {
                 add(a, 0);
             }
-            try (RaftNode b = RaftNode.start(standby, new DurableSum(true))) {
+            try (RaftNode b = RaftNode.start(standby, new VersionedSum(true, 2))) {
                 b.ready().get(1, MINUTES);
             }
         }
@@ -196,11 +201,12 @@ class DurableMachineTest {
             data.carryOut(data.plan(List.of(NodeId.of("B")), "now"));
         }
 
-        for (long expected : List.of(111L, 211L)) {
-            DurableSum survivor = new DurableSum(true);
+        for (long expected : List.of(212L, 312L)) {
+            DurableSum survivor = new VersionedSum(true, 2);
             try (RaftNode b = RaftNode.start(standby, survivor)) {
                 b.ready().get(1, MINUTES);
                 assertThat(add(b, 100)).isEqualTo(expected);
+                assertThat(b.versionStatus().orElseThrow().inForce()).isEqualTo(2);
                 assertThat(survivor.timeMillis).isGreaterThanOrEqualTo(lost.timeMillis);
             }
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   8 bytes  "RAFTBACK"
- *   u32      format, 1
+ *   u32      format: 1, or 2 if the origin has a version, so that releases before 1.6 refuse the file
  *   u16      length of the cluster's name, the name in UTF-8
  *   u16      length of the origin, the origin in UTF-8: the cluster's id, then " log=" and the identity of its log if
  *            that is known, " time=" and the time in ISO 8601, " logTime=" and the log time in milliseconds,
@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   catalog=LOG@INDEX      the log of the node's catalog, and how far the node had applied it
  *   recoveries=N, incarnations=N,N   connect a log with its past
  *   keys=BASE64URL         16 bytes for each recent idempotency key, for a log that begins with this backup
+ *   version=N              the version of the state, once its group has risen
  *   empty=true             the log has had no command
  * </pre>
  *
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class BackupFormat {
     private static final byte[] MAGIC = "RAFTBACK".getBytes(StandardCharsets.US_ASCII);
     private static final int FORMAT = 1;
+    private static final int VERSIONED_FORMAT = 2;
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** Writes the state in a backup. */
@@ -86,7 +88,7 @@ public final class BackupFormat {
         CheckedOutputStream checked = new CheckedOutputStream(out, new CRC32C());
         DataOutputStream data = new DataOutputStream(checked);
         data.write(MAGIC);
-        data.writeInt(FORMAT);
+        data.writeInt(header.version() == 0 ? FORMAT : VERSIONED_FORMAT);
         writeText(data, header.clusterName());
         writeText(data, header.origin());
         ChunkOutput chunks = new ChunkOutput(data);
@@ -139,11 +141,15 @@ public final class BackupFormat {
             throw new BadBackupException("this file", "is not a backup of a Raft Lite cluster");
         }
         int format = in.readInt();
-        if (format != FORMAT) {
-            throw new BadBackupException("has the format " + format + ", this program supports only " + FORMAT
-                    + "; restore it with the newer version");
+        if (format != FORMAT && format != VERSIONED_FORMAT) {
+            throw new BadBackupException("has the format " + format + ", this program supports only " + FORMAT + " and "
+                    + VERSIONED_FORMAT + "; restore it with the newer version");
         }
-        return new BackupHeader(readText(in), readText(in));
+        BackupHeader header = new BackupHeader(readText(in), readText(in));
+        if ((format == FORMAT) != (header.version() == 0)) {
+            throw new BadBackupException("is damaged: its format does not fit its version");
+        }
+        return header;
     }
 
     private static String readText(DataInputStream in) throws IOException {

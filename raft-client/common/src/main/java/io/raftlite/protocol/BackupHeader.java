@@ -70,6 +70,11 @@ public record BackupHeader(String clusterName, String origin) {
                         + "', or to this one before a recovery";
     }
 
+    /** Returns the version of the state; 0 if its group has never risen. */
+    public int version() {
+        return fields().version();
+    }
+
     /** Returns the identity of the log; 0 if it is unknown. */
     public long logId() {
         return fields().logId();

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param catalogIndex how far the node had applied the catalog
  * @param incarnations of the members' disks, which no other log has, and which a recovery keeps
  * @param isEmpty whether the log has had no command
+ * @param version the version of the state; 0 if its group has never risen
  */
 public record BackupOrigin(
         String cluster,
@@ -33,7 +34,8 @@ public record BackupOrigin(
         long catalogIndex,
         long recoveries,
         List<String> incarnations,
-        boolean isEmpty) {
+        boolean isEmpty,
+        int version) {
     public static BackupOrigin parse(String text) {
         List<String> words = Arrays.asList(text.split(" ", -1));
         String[] catalog = field(words, "catalog").split("@", -1);
@@ -50,7 +52,11 @@ public record BackupOrigin(
                 Stream.of(field(words, "incarnations").split(",", -1))
                         .filter(incarnation -> !incarnation.isEmpty())
                         .toList(),
-                field(words, "empty").equals("true"));
+                field(words, "empty").equals("true"),
+                number(field(words, "version"))
+                        .filter(version -> version > 0 && version <= Integer.MAX_VALUE)
+                        .orElse(0L)
+                        .intValue());
     }
 
     private static String field(List<String> words, String name) {

@@ -96,10 +96,11 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
         return keys.map(count -> count == 0).orElse(origin.isEmpty());
     }
 
-    /** Returns index, time and number of keys as far as they are known, each after a comma. */
+    /** Returns index, time, version and number of keys as far as they are known, each after a comma. */
     public String details() {
         return origin.index().map(last -> ", index " + last).orElse("")
                 + origin.time().map(made -> ", made " + made).orElse("")
+                + (origin.version() == 0 ? "" : ", version " + origin.version())
                 + keys.map(count -> ", " + DisplayText.count(count, "key")).orElse("");
     }
 }

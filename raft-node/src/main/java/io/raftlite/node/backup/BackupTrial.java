@@ -55,18 +55,18 @@ public final class BackupTrial {
     }
 
     /**
-     * Tries a verified file; blocks. The commands and queries of this member wait while the machine reads it.
+     * Tries a verified file of a version, with its migration; blocks. The commands and queries of this member wait while the machine reads it.
      *
      * @throws IOException if the machine cannot read it
      * @throws RaftException.Rejected if this member lacks the heap or the disk space for it
      */
-    void run(Path file) throws IOException {
+    void run(Path file, int version) throws IOException {
         Optional<Throwable> refusal = decode(file);
         if (refusal.isEmpty()) {
             try (InputStream content = BackupFormat.content(file)) {
                 refusal = database.isPresent()
-                        ? open(database.get(), content)
-                        : onApplier(() -> restorable.tryOut(content), () -> {});
+                        ? open(database.get(), content, version)
+                        : onApplier(() -> restorable.tryOut(content, version), () -> {});
             }
         }
         if (refusal.isEmpty()) {
@@ -102,14 +102,14 @@ public final class BackupTrial {
         return Optional.empty();
     }
 
-    private Optional<Throwable> open(NodeDatabase own, InputStream content) throws IOException {
+    private Optional<Throwable> open(NodeDatabase own, InputStream content, int version) throws IOException {
         Replacement backup;
         try {
             backup = own.directory().unpack(content);
         } catch (IOException | UncheckedIOException failure) {
             return Optional.of(failure);
         }
-        return onApplier(() -> own.state().tryOut(backup), backup::release);
+        return onApplier(() -> own.state().tryOut(backup, version), backup::release);
     }
 
     /** @param cleanup follows the trial, also if the caller no longer waits for it */

@@ -1,13 +1,16 @@
 package io.raftlite.node.backup;
 
 import io.raftlite.EntryId;
+import io.raftlite.node.state.KnownVersions;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.ClusterId;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,24 +62,25 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
 
     /**
      * Lets a new machine read the backup, and returns the content of the first snapshot. Whatever the machine throws means that it
-     * cannot use the backup.
+     * cannot use the backup. The log begins with the version of the backup, because founders may know different later ones.
      */
     public Snapshot load(StateMachine machine, Optional<NodeDatabase> database, long incarnation, long index)
             throws IOException {
-        long timeMillis = timeMillis(database.isPresent());
+        int version = KnownVersions.of(machine).require("it", header.version());
+        ApplyContext last = new ApplyContext(index, timeMillis(database.isPresent()), version);
         ByteBuffer keys = header.keyHashes();
         if (database.isPresent()) {
             try (InputStream content = BackupFormat.content(file)) {
-                return database.get().begin(incarnation, index, timeMillis, keys, content);
+                return database.get().begin(incarnation, last, keys, content);
             }
         }
         if (Backup.hasFiles(file)) {
             throw new IOException("it has the files of a database, and this state machine has none");
         }
         if (machine instanceof SelfRestoringMachine own) {
-            return Replica.initial(new FixedState(own.initialState(file)), index, timeMillis, keys);
+            return Replica.initial(new FixedState(own.initialState(file), machine.declaredVersions()), last, keys);
         }
-        tryOut(machine, index);
+        tryOut(machine, last);
         Snapshot state = out -> {
             try (InputStream content = BackupFormat.content(file)) {
                 MarkEscapingStream escaped = new MarkEscapingStream(out);
@@ -84,17 +88,19 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
                 escaped.endBlock();
             }
         };
-        return Replica.initial(new FixedState(state), index, timeMillis, keys);
+        return Replica.initial(new FixedState(state, machine.declaredVersions()), last, keys);
     }
 
     /** Empties the machine afterwards: the replica reads the state again, and the heap may not hold it twice. */
-    private void tryOut(StateMachine machine, long index) throws IOException {
+    private void tryOut(StateMachine machine, ApplyContext last) throws IOException {
         Optional<byte[]> empty = initialState(machine);
         try (InputStream content = BackupFormat.content(file)) {
-            machine.restore(index, content);
+            machine.restore(last, content);
         }
         if (empty.isPresent()) {
-            machine.restore(0, new ByteArrayInputStream(empty.get()));
+            machine.restore(
+                    new ApplyContext(0, 0, KnownVersions.of(machine).existing()),
+                    new ByteArrayInputStream(empty.get()));
         }
     }
 
@@ -114,7 +120,7 @@ public record InitialBackup(Path file, BackupHeader header, String fingerprint) 
     }
 
     /** Stands in for the machine, so that all founders write the same bytes. */
-    private record FixedState(Snapshot snapshot) implements StateMachine {
+    private record FixedState(Snapshot snapshot, Optional<Versions> declaredVersions) implements StateMachine {
         @Override
         public ByteBuffer query(ByteBuffer query) {
             throw new UnsupportedOperationException();

@@ -8,6 +8,7 @@ import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.RestorableMachine.Completion;
 import io.raftlite.node.calls.Calls;
 import io.raftlite.node.members.PeerReport;
+import io.raftlite.node.state.KnownVersions;
 import io.raftlite.node.state.NodeDatabase;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DiskBudget;
@@ -18,6 +19,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -45,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /** Connects the backups of a running node with its cluster and its state machine. */
 public final class NodeBackups implements Backups.Source, RestoreSubmitter {
-    private record StateAt(long index, Snapshot state) {}
+    private record StateAt(long index, int version, Snapshot state) {}
 
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
@@ -55,6 +57,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final Birth birth;
     private final Calls applicationCalls;
     private final StateMachine application;
+    private final KnownVersions versions;
     private final NodeStateMachine machine;
     private final RestorableMachine restorable;
     private final Optional<NodeDatabase> database;
@@ -98,6 +101,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         this.birth = birth;
         this.applicationCalls = applicationCalls;
         this.application = application;
+        this.versions = KnownVersions.of(application);
         this.machine = machine;
         this.restorable = machine.restorable();
         if (application instanceof SelfRestoringMachine own) {
@@ -126,7 +130,9 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                 throw Calls.reason(failure);
             }
             String origin = Backup.origin(
-                    identity() + BackupHeader.keysField(keys),
+                    identity()
+                            + (at.version > versions.existing() ? " version=" + at.version : "")
+                            + BackupHeader.keysField(keys),
                     node.status().logId(),
                     Instant.now(),
                     logTimeMillis.getAsLong(),
@@ -164,24 +170,29 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private CompletableFuture<StateAt> capture(Calls calls) {
         if (database.isPresent()) {
             // The copy is made when the backup is written, so it may have later commands too.
-            return calls.read(NodeStateMachine.BARRIER)
-                    .thenApply(applied ->
-                            new StateAt(applied.index(), out -> database.get().backUpTo(out, disk)));
+            return calls.read(NodeStateMachine.BARRIER).thenApply(applied -> {
+                int version = database.get().state().stateVersion();
+                return new StateAt(
+                        applied.index(), version, out -> database.get().backUpTo(out, disk, version));
+            });
         }
         // A read that has timed out may still run, before or after the one that repeats it.
-        AtomicReference<Optional<Snapshot>> slot = new AtomicReference<>(Optional.of(out -> {}));
+        AtomicReference<Optional<StateAt>> slot = new AtomicReference<>(Optional.of(new StateAt(0, 0, out -> {})));
         ByteBuffer query = machine.taskQuery(() -> {
-            Snapshot state = RestorableMachine.captured(application);
-            slot.getAndUpdate(open -> open.map(earlier -> state)).orElse(state).release();
+            StateAt now = new StateAt(0, restorable.stateVersion(), RestorableMachine.captured(application));
+            slot.getAndUpdate(open -> open.map(earlier -> now))
+                    .orElse(now)
+                    .state
+                    .release();
         });
         return calls.read(query).handle((applied, failure) -> {
             machine.removeTask(query);
-            Snapshot state = slot.getAndSet(Optional.empty()).orElseThrow();
+            StateAt last = slot.getAndSet(Optional.empty()).orElseThrow();
             if (failure != null) {
-                state.release();
+                last.state.release();
                 throw Calls.reason(failure);
             }
-            return new StateAt(applied.index(), state);
+            return new StateAt(applied.index(), last.version, last.state);
         });
     }
 
@@ -237,6 +248,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             return own.restore(file);
         }
         boolean hasFiles = requireCompatible(file);
+        BackupHeader header = BackupFormat.header(file);
         long maxBytes = Files.size(file);
         long stateBytes = database.isPresent() ? 0 : stateBytes();
         Map<NodeId, PeerReport> others = askOthers();
@@ -251,15 +263,31 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             new RestoreCapacity(node, restorable, space).require(others, maxBytes, stateBytes);
             // A member without a leader, or one that is catching up, would stop its machine for the trial in vain.
             Backups.awaitPreparation(applicationCalls.read(NodeStateMachine.BARRIER));
-            trial.run(file);
+            trial.run(file, versionOf(header));
         }
         long exactBytes = BackupFormat.contentBytes(file);
-        BackupHeader header = BackupFormat.header(file);
+        int risenTo = raiseVersionFor(header);
         continueAbove(header, header.resumeTimeMillis(Instant.now()), others);
         try (InputStream content = BackupFormat.content(file)) {
             return new RestoreSender(this, this::awaitCompletion)
-                    .restore(content, exactBytes, ownIndex(header), List.of());
+                    .restore(content, RestoreProtocol.begin(exactBytes, risenTo), ownIndex(header), List.of());
         }
+    }
+
+    private int versionOf(BackupHeader backup) throws IOException {
+        return versions.require("the backup", backup.version());
+    }
+
+    /**
+     * Raises the group to the version of a backup, and returns that; {@link VersionEntry#NONE} if it needs no rise. A rise cannot be undone, so
+     * it follows all checks. The members may refuse it, so it precedes the jump. Blocks.
+     */
+    private int raiseVersionFor(BackupHeader backup) throws IOException {
+        int risenTo = versions.riseOf(versionOf(backup));
+        if (risenTo != VersionEntry.NONE) {
+            Backups.awaitPreparation(applicationCalls.raiseVersion(risenTo));
+        }
+        return risenTo;
     }
 
     /** Returns the last index in a backup of this log; else 0. A recovery changes the cluster id, and may have dropped its entries. */
@@ -315,9 +343,10 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     /**
      * Returns whether a verified backup has the files of a database.
      *
-     * @throws IOException if so, and this machine has none
+     * @throws IOException if so, and this machine has none; or if this program lacks its version
      */
     public boolean requireCompatible(Path file) throws IOException {
+        var unused = versionOf(BackupFormat.header(file));
         boolean hasFiles = Backup.hasFiles(file);
         if (hasFiles && database.isEmpty()) {
             throw new IOException("the backup has the files of a database, and this state machine has none; restore it"
@@ -352,9 +381,10 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         try (DiskReservation space = disk.open(DiskBudget.Work.RESTORE, () -> 0)) {
             new RestoreCapacity(node, restorable, space).require(others, maxBytes, 0);
         }
+        int risenTo = raiseVersionFor(backup);
         continueAbove(backup, 0, others);
         return new RestoreSender(this, this::awaitCompletion)
-                .restore(content, maxBytes, ownIndex(backup), List.of(first));
+                .restore(content, RestoreProtocol.begin(maxBytes, risenTo), ownIndex(backup), List.of(first));
     }
 
     /** Waits until a restore completes at this member, as long as the member applies chunks or reads the backup. */

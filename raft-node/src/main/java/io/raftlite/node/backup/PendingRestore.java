@@ -2,6 +2,7 @@ package io.raftlite.node.backup;
 
 import io.raftlite.common.BlockInput;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,14 +21,19 @@ import org.jspecify.annotations.Nullable;
  *   u64       the id of the restore; 0 if there is none, and the machine's own content begins with the mark itself
  *   u64       the maximum size of the backup
  *   u64       the index of its last command
- *   u32       number of chunks, then each: u32 length, the bytes
+ *   u32       number of chunks; its highest bit is set if the backup names a version
+ *   u32       that version, if so
+ *   chunks    each: u32 length, the bytes
  * </pre>
  */
 final class PendingRestore {
     /** The id and the index that mean "no restore". */
     static final long NONE = 0;
 
+    private static final int HAS_VERSION = 1 << 31;
+
     private final long id;
+    private final int risenTo;
     private final long maxBytes;
     private final RestoreSpool spool;
 
@@ -42,9 +48,11 @@ final class PendingRestore {
     /**
      * @param id the index of the command that started it
      * @param maxBytes the maximum size of the backup
+     * @param risenTo the version that the backup names, or {@link VersionEntry#NONE}
      */
-    PendingRestore(long id, long maxBytes, Path spoolDirectory) {
+    PendingRestore(long id, long maxBytes, int risenTo, Path spoolDirectory) {
         this.id = id;
+        this.risenTo = risenTo;
         this.maxBytes = maxBytes;
         this.lastIndex = id;
         this.spool = new RestoreSpool(spoolDirectory);
@@ -52,6 +60,10 @@ final class PendingRestore {
 
     long id() {
         return id;
+    }
+
+    int risenTo() {
+        return risenTo;
     }
 
     long lastIndex() {
@@ -129,7 +141,12 @@ final class PendingRestore {
             @Override
             public void writeTo(OutputStream out) throws IOException {
                 DataOutputStream data = writeHeader(out, id, maxBytes, last);
-                data.writeInt(count);
+                if (risenTo == VersionEntry.NONE) {
+                    data.writeInt(count);
+                } else {
+                    data.writeInt(count | HAS_VERSION);
+                    data.writeInt(risenTo);
+                }
                 long position = 0;
                 for (int i = 0; i < count; i++) {
                     byte[] chunk = spool.read(position).array();
@@ -166,11 +183,13 @@ final class PendingRestore {
         long id = in.readLong();
         long maxBytes = in.readLong();
         long last = in.readLong();
-        int count = in.readInt();
+        int flaggedCount = in.readInt();
+        int count = flaggedCount & ~HAS_VERSION;
+        int risenTo = count == flaggedCount ? VersionEntry.NONE : in.readInt();
         if (id == NONE) {
             return null;
         }
-        PendingRestore read = new PendingRestore(id, maxBytes, spoolDirectory);
+        PendingRestore read = new PendingRestore(id, maxBytes, risenTo, spoolDirectory);
         read.lastIndex = last;
         try {
             for (int i = 0; i < count; i++) {

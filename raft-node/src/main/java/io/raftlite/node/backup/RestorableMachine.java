@@ -2,6 +2,7 @@ package io.raftlite.node.backup;
 
 import io.raftlite.node.backup.RestoreProtocol.Outcome;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.node.state.KnownVersions;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.ApplyContext;
@@ -11,6 +12,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,6 +49,7 @@ public final class RestorableMachine implements StateMachine {
 
     private final String node;
     private final StateMachine machine;
+    private final KnownVersions versions;
     private final Path directory;
     private final boolean isInMemory;
     private final AtomicBoolean needsSnapshot = new AtomicBoolean();
@@ -58,7 +61,8 @@ public final class RestorableMachine implements StateMachine {
     /** Why the machine lacks its own state after a trial. Nothing may use it until the node has halted. */
     private @Nullable RuntimeException lostState;
 
-    private long appliedIndex;
+    /** The last command, rise or snapshot. */
+    private ApplyContext applied;
 
     /**
      * Wraps a machine.
@@ -74,6 +78,8 @@ public final class RestorableMachine implements StateMachine {
         }
         this.node = node;
         this.machine = machine;
+        this.versions = KnownVersions.of(machine);
+        this.applied = new ApplyContext(0, 0, versions.existing());
         this.directory = directory;
         this.isInMemory = isInMemory;
     }
@@ -127,7 +133,12 @@ public final class RestorableMachine implements StateMachine {
     /** Returns the last index in the backup that the last command has restored; 0 if it is unknown. Called on the applier's thread. */
     public long backupIndex() {
         Completion last = completion;
-        return last != null && last.index == appliedIndex ? last.backupIndex : 0;
+        return last != null && last.index == applied.index() ? last.backupIndex : 0;
+    }
+
+    /** Returns the version of the applied state. Called on the applier's thread. */
+    int stateVersion() {
+        return applied.version();
     }
 
     /** Returns the flag that is set when a restore ends: the log and the latest snapshot still hold its chunks. */
@@ -196,13 +207,15 @@ public final class RestorableMachine implements StateMachine {
 
     @Override
     public int versionNeededBy(ByteBuffer command) {
-        return RestoreProtocol.isReserved(command) ? 1 : machine.versionNeededBy(command);
+        return RestoreProtocol.isReserved(command)
+                ? RestoreProtocol.versionNeededBy(command)
+                : machine.versionNeededBy(command);
     }
 
     @Override
     public void migrate(ApplyContext entry) {
         requireOwnState();
-        appliedIndex = entry.index();
+        applied = entry;
         machine.migrate(entry);
     }
 
@@ -210,7 +223,7 @@ public final class RestorableMachine implements StateMachine {
     public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
         long index = entry.index();
         requireOwnState();
-        appliedIndex = index;
+        applied = entry;
         if (!RestoreProtocol.isReserved(command)) {
             return machine.apply(entry, command);
         }
@@ -218,7 +231,10 @@ public final class RestorableMachine implements StateMachine {
         byte kind = command.get();
         Outcome outcome =
                 switch (kind) {
-                    case RestoreProtocol.BEGIN -> setPending(new PendingRestore(index, command.getLong(), directory));
+                    case RestoreProtocol.BEGIN ->
+                        setPending(new PendingRestore(index, command.getLong(), VersionEntry.NONE, directory));
+                    case RestoreProtocol.BEGIN_VERSIONED ->
+                        setPending(new PendingRestore(index, command.getLong(), command.getInt(), directory));
                     case RestoreProtocol.CHUNK, RestoreProtocol.LAST_CHUNK ->
                         applyChunk(index, command, kind == RestoreProtocol.LAST_CHUNK);
                     case RestoreProtocol.DROP -> drop(command.getLong());
@@ -277,12 +293,12 @@ public final class RestorableMachine implements StateMachine {
     }
 
     /**
-     * Lets a machine in memory read a backup, and then gives it its own state again. Called on the applier's thread.
+     * Lets a machine in memory read and migrate a backup, and then gives it its own state again. Called on the applier's thread.
      *
      * @return why the machine cannot read the backup; empty if it can
      * @throws io.raftlite.RaftException.Rejected if the state cannot be copied. After any other exception the node must halt
      */
-    Optional<Throwable> tryOut(InputStream backup) {
+    Optional<Throwable> tryOut(InputStream backup, int version) {
         requireOwnState();
         try (RestoreRollback rollback = RestoreRollback.of(node, machine, directory)) {
             if (!rollback.hasCopy()) {
@@ -291,12 +307,13 @@ public final class RestorableMachine implements StateMachine {
             }
             Optional<Throwable> refusal = Optional.empty();
             try {
-                machine.restore(appliedIndex, backup);
+                machine.restore(at(version), backup);
+                migrateFrom(version);
             } catch (IOException | RuntimeException | Error failure) {
                 refusal = Optional.of(failure);
             }
             try {
-                rollback.run(appliedIndex);
+                rollback.run(applied);
             } catch (RuntimeException | Error failure) {
                 lostState = new IllegalStateException(
                         "the state machine cannot read its own state again after the trial of a backup (" + failure
@@ -305,6 +322,17 @@ public final class RestorableMachine implements StateMachine {
                 throw lostState;
             }
             return refusal;
+        }
+    }
+
+    private ApplyContext at(int version) {
+        return new ApplyContext(applied.index(), applied.timeMillis(), version);
+    }
+
+    /** Brings the state of a backup to the version in force, which may have risen since its first chunk. */
+    private void migrateFrom(int version) {
+        for (int last = version; last < applied.version(); last++) {
+            machine.migrate(at(last + 1));
         }
     }
 
@@ -327,20 +355,23 @@ public final class RestorableMachine implements StateMachine {
         try (RestoreRollback rollback = RestoreRollback.of(node, machine, directory)) {
             Outcome outcome = loadBackup(index, restore);
             if (outcome == Outcome.UNREADABLE) {
-                rollback.run(index);
+                rollback.run(applied);
             }
             return outcome;
         }
     }
 
     private Outcome loadBackup(long index, PendingRestore restore) {
+        int version = restore.risenTo() == VersionEntry.NONE ? versions.existing() : restore.risenTo();
         try {
             if (machine instanceof DurableState database) {
-                database.replace(index, restore.content());
+                database.replace(applied, version, restore.content());
             } else if (machine instanceof SelfRestoringMachine own) {
-                own.replace(index, restore::content);
+                own.replace(at(version), restore::content);
+                migrateFrom(version);
             } else {
-                machine.restore(index, restore.content());
+                machine.restore(at(version), restore.content());
+                migrateFrom(version);
             }
             restore.spool().rethrowFailure();
             logger.info("{} [STATE] a backup has replaced the state index={}", node, index);
@@ -418,12 +449,12 @@ public final class RestorableMachine implements StateMachine {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-        restore(new ApplyContext(0, 0, 1), snapshot);
+        restore(new ApplyContext(0, 0, versions.existing()), snapshot);
     }
 
     @Override
     public void restore(ApplyContext last, InputStream snapshot) throws IOException {
-        appliedIndex = last.index();
+        applied = last;
         setPending(null);
         byte[] first = snapshot.readNBytes(RestoreProtocol.MARK_BYTES);
         if (!RestoreProtocol.isReserved(ByteBuffer.wrap(first))) {

@@ -1,5 +1,6 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.version.VersionEntry;
 import java.nio.ByteBuffer;
 
 /**
@@ -8,8 +9,8 @@ import java.nio.ByteBuffer;
  *
  * <pre>
  *   16 bytes  the mark
- *   u8        1 begin, 2 chunk, 3 last chunk, 4 drop
- *   begin     u64 how many bytes will come at most
+ *   u8        1 begin, 2 chunk, 3 last chunk, 4 drop, 5 begin with a version
+ *   begin     u64 how many bytes will come at most; in kind 5, then u32 the version of the backup
  *   chunks    u64 the restore's id, which is the index of its begin; u64 the offset in the backup; the bytes
  *   drop      u64 the index of the last command of an abandoned restore
  * </pre>
@@ -19,6 +20,8 @@ import java.nio.ByteBuffer;
  *
  * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
  * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.
+ *
+ * <p>Only the backup of a group that has risen needs kind 5. Every other one has the existing version of the program.
  *
  * <p>All numbers are big-endian. Users cannot send such commands; see {@link #isReserved}.
  */
@@ -35,6 +38,7 @@ public final class RestoreProtocol {
     static final byte CHUNK = 2;
     static final byte LAST_CHUNK = 3;
     static final byte DROP = 4;
+    static final byte BEGIN_VERSIONED = 5;
 
     // A random number, so that no application's command begins with it by chance.
     private static final long MARK = 0xE7C15A0F93B84D26L;
@@ -87,6 +91,25 @@ public final class RestoreProtocol {
         return header(BEGIN, Long.BYTES).putLong(bytes).flip();
     }
 
+    /** Like {@link #begin(long)}, for a backup that names a version, or {@link VersionEntry#NONE}. */
+    static ByteBuffer begin(long bytes, int risenTo) {
+        return risenTo == VersionEntry.NONE
+                ? begin(bytes)
+                : header(BEGIN_VERSIONED, Long.BYTES + Integer.BYTES)
+                        .putLong(bytes)
+                        .putInt(risenTo)
+                        .flip();
+    }
+
+    /** Returns the version that the group needs for a restore command; throws like {@link #validate}. */
+    static int versionNeededBy(ByteBuffer command) {
+        validate(command);
+        int start = command.position();
+        return command.get(start + MARK_BYTES) == BEGIN_VERSIONED
+                ? command.getInt(start + HEADER_BYTES + Long.BYTES)
+                : 1;
+    }
+
     /** Returns the command that carries the chunk of a backup at {@code position}. */
     static ByteBuffer chunk(long restore, long position, byte[] bytes, boolean last) {
         ByteBuffer command = header(last ? LAST_CHUNK : CHUNK, 2 * Long.BYTES + bytes.length);
@@ -116,12 +139,16 @@ public final class RestoreProtocol {
         ByteBuffer in = command.duplicate();
         in.position(in.position() + MARK_BYTES);
         byte kind = in.hasRemaining() ? in.get() : 0;
-        boolean isChunk = kind == CHUNK || kind == LAST_CHUNK;
-        int minBytes = kind == CHUNK ? 1 : 0;
         int chunkBytes = in.remaining() - 2 * Long.BYTES;
-        boolean isValid = isChunk
-                ? chunkBytes >= minBytes && chunkBytes <= CHUNK_BYTES
-                : (kind == BEGIN || kind == DROP) && in.remaining() == Long.BYTES && in.getLong(in.position()) >= 0;
+        boolean isValid =
+                switch (kind) {
+                    case CHUNK -> chunkBytes > 0 && chunkBytes <= CHUNK_BYTES;
+                    case LAST_CHUNK -> chunkBytes >= 0 && chunkBytes <= CHUNK_BYTES;
+                    case BEGIN, DROP -> in.remaining() == Long.BYTES && in.getLong() >= 0;
+                    case BEGIN_VERSIONED ->
+                        in.remaining() == Long.BYTES + Integer.BYTES && in.getLong() >= 0 && in.getInt() > 1;
+                    default -> false;
+                };
         if (!isValid) {
             throw new IllegalArgumentException(
                     "a command begins with the mark of a restore, but is not a valid restore command");

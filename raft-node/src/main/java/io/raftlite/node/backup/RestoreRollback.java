@@ -1,6 +1,7 @@
 package io.raftlite.node.backup;
 
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import java.io.BufferedInputStream;
@@ -61,13 +62,13 @@ final class RestoreRollback implements AutoCloseable {
     }
 
     /** Gives the machine its old state again. An exception halts the node, whose state differs from that of the others. */
-    void run(long index) {
+    void run(ApplyContext last) {
         if (file == null) {
             throw new IllegalStateException("the state machine cannot read the backup, and there is no copy of its old"
                     + " state: the log says why. Fix that, and restart the node");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-            machine.restore(index, in);
+            machine.restore(last, in);
         } catch (IOException failure) {
             throw new UncheckedIOException("the state machine cannot read what it wrote itself", failure);
         }

@@ -37,10 +37,11 @@ final class RestoreSender {
     /**
      * See {@link NodeBackups#send}.
      *
+     * @param begin the first command, with the size and the version of the backup
      * @param backupIndex the last index in the backup, if that is of this log; else 0
      */
-    long restore(InputStream content, long maxBytes, long backupIndex, List<ByteBuffer> first) throws IOException {
-        long restore = log.prepare(RestoreProtocol.begin(maxBytes)).index();
+    long restore(InputStream content, ByteBuffer begin, long backupIndex, List<ByteBuffer> first) throws IOException {
+        long restore = log.prepare(begin).index();
         if (backupIndex > 0) {
             log.prepare(RestoreProtocol.backupIndex(restore, backupIndex));
         }

@@ -1,5 +1,6 @@
 package io.raftlite.node.backup;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,10 +30,12 @@ public interface SelfRestoringMachine {
     /**
      * Replaces the state with the content that {@link NodeBackups#send} has delivered, on the thread of {@code apply}.
      *
+     * @param entry has the version of the content; if that is not in force, {@code migrate} follows
      * @param content opens the content, any number of times
-     * @throws IOException if every member refuses the content; the state is unchanged then
+     * @throws IOException if every member refuses the content; the state is unchanged then. Content that this member cannot
+     *     read needs an unchecked exception, which halts it
      */
-    void replace(long index, Supplier<InputStream> content) throws IOException;
+    void replace(ApplyContext entry, Supplier<InputStream> content) throws IOException;
 
     /** Returns the index at which this machine has last applied a restore; 0 if it has not. Called on the thread of {@code apply}. */
     long restoreIndex();

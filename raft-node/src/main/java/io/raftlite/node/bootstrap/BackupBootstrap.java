@@ -142,10 +142,15 @@ final class BackupBootstrap {
     }
 
     /** Verifies the backup with which a new directory would start, if any, and returns the id of that cluster. */
-    static Optional<String> check(NodeConfig config) throws NodeException, IOException {
+    static Optional<String> check(NodeConfig config, StartCheck program) throws NodeException, IOException {
         Optional<Path> file = file(config);
         boolean isNew = DataDirectory.birth(config.data()).isEmpty() || RestoreMark.exists(config.data());
-        return file.isPresent() && isNew ? Optional.of(clusterId(config, read(file.get()))) : Optional.empty();
+        if (file.isEmpty() || !isNew) {
+            return Optional.empty();
+        }
+        InitialBackup backup = read(file.get());
+        program.requireVersion("the backup " + file.get(), backup.header().version());
+        return Optional.of(clusterId(config, backup));
     }
 
     private static void begin(

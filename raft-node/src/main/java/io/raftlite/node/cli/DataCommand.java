@@ -13,6 +13,7 @@ import io.raftlite.node.state.StateDirectory;
 import io.raftlite.node.storage.GroupsDirectory;
 import io.raftlite.node.storage.OfflineData;
 import io.raftlite.node.storage.OfflineGroups;
+import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
@@ -178,6 +179,7 @@ final class DataCommand {
             EntryId base = state.base().last();
             line(out, "base", base.index() == 0 ? "none" : "snapshot of " + base);
         });
+        version(data).ifPresent(version -> line(out, "version", version.toString()));
         data.configuration().ifPresent(members -> line(out, "members", members.toString()));
         for (OfflineData.SegmentFile file : data.segments()) {
             String records = file.records() + " records up to offset " + file.endOffset();
@@ -188,6 +190,15 @@ final class DataCommand {
             line(out, "snapshot", file.name() + ", " + file.last() + ", " + file.bytes() + " bytes, " + state);
         }
         findings(data, database, out);
+    }
+
+    /** Returns the highest version in the data; empty before the first rise, and if this release cannot read it. */
+    private static Optional<Integer> version(OfflineData data) {
+        try {
+            return data.versions().stream().max(Integer::compare);
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
     }
 
     private static String indexes(OfflineData data, RecoveredState state) {
@@ -227,10 +238,14 @@ final class DataCommand {
     private static int dump(OfflineData data, boolean json, PrintWriter out) throws IOException {
         data.forEachEntry(entry -> {
             ByteBuffer command = entry.payload().duplicate();
-            Map<String, String> origin = readOrigin(entry.type(), command);
-            Optional<String> text = text(entry.type(), command.slice());
+            int rise = VersionEntry.versionOf(entry);
+            boolean isRise = rise != VersionEntry.NONE;
+            Map<String, String> origin = isRise ? Map.of() : readOrigin(entry.type(), command);
+            Optional<String> text = isRise ? Optional.of(String.valueOf(rise)) : text(entry.type(), command.slice());
             String content = text.orElseGet(() -> ByteString.of(command).base64());
-            String type = entry.type().name().toLowerCase(Locale.ROOT).replace('_', '-');
+            String type = isRise
+                    ? "version"
+                    : entry.type().name().toLowerCase(Locale.ROOT).replace('_', '-');
             if (json) {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 fields.put("index", entry.index());
@@ -294,6 +309,7 @@ final class DataCommand {
                         .map(one -> new SegmentFile(one.name(), one.bytes(), one.records(), one.endOffset()))
                         .toList());
         json.put("snapshots", data.snapshots().stream().map(DataCommand::json).toList());
+        version(data).ifPresent(version -> json.put("version", version));
         json.put("databaseBytes", database.bytes());
         json.put("torn", data.torn());
         json.put("damage", damage(data, database));

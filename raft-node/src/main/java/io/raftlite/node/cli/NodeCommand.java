@@ -6,6 +6,7 @@ import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftGroups;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.ProcessReport;
+import io.raftlite.node.bootstrap.StartCheck;
 import io.raftlite.node.demo.ParentProcessMonitor;
 import io.raftlite.node.http.ConnectionLimit;
 import io.raftlite.node.http.WriteLog;
@@ -153,7 +154,10 @@ final class NodeCommand {
         if (!config.inMemory()) {
             try (OfflineGroups groups = OfflineGroups.open(config.data())) {
                 var unused = groups.forEach(
-                        (group, data) -> data.requireUsable(),
+                        (group, data) -> {
+                            data.requireUsable();
+                            StartCheck.WITHOUT_MACHINE.requireVersions(data);
+                        },
                         (group, reason) -> err.println("warning: the group " + group + " could not start: " + reason));
             } catch (IOException unreadable) {
                 throw new NodeException(String.valueOf(unreadable.getMessage()), unreadable);

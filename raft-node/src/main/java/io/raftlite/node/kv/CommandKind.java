@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.replica.Versions;
 import java.nio.ByteBuffer;
 import java.util.stream.Stream;
 
@@ -7,49 +8,53 @@ import java.util.stream.Stream;
  * The kinds of binary commands, except the original four of {@link Load}. They begin with the same four bytes, then one
  * for the kind: a node halts at an unknown kind, and so never applies a command differently.
  *
- * <p>Release 1.1 knows the kinds up to level 2. A new kind gets the next level, and the leader must refuse it until
- * every member reports that level: see {@code RaftNode.commonVersion}.
+ * <p>A new kind gets the next version, and so enters the log only after a rise.
  */
 public enum CommandKind {
     /** See {@link StoreTransaction}. */
-    TRANSACTION(16, 1),
+    TRANSACTION(16, 3, 1),
     /** See {@link LeaseCommand}, also for the next two kinds. */
-    OPEN_LEASE(17, 1),
-    RENEW_LEASES(18, 1),
-    END_LEASE(19, 1),
+    OPEN_LEASE(17, 3, 1),
+    RENEW_LEASES(18, 3, 1),
+    END_LEASE(19, 3, 1),
     /** See {@link Load#endBesideLeases}. */
-    END_LOAD(20, 2),
+    END_LOAD(20, 3, 2),
     /** See {@link StoreReplacement#announcement}. */
-    REPLACEMENT(21, 3);
+    REPLACEMENT(21, 3, 0);
 
-    /** The level of this release: a node supports all kinds up to it. */
-    public static final int LATEST_LEVEL =
-            Stream.of(values()).mapToInt(CommandKind::level).max().orElseThrow();
+    /** The versions of the store. Release 1.5 has version 3. A new store does not rise by itself, so that it can be rolled back. */
+    public static final Versions VERSIONS = new Versions(
+            3, Stream.of(values()).mapToInt(CommandKind::version).max().orElseThrow(), false);
 
-    /** The highest level that this release writes into a snapshot, and reads from one. */
-    static final int LATEST_STATE_LEVEL =
-            Stream.of(values()).mapToInt(CommandKind::stateLevel).max().orElseThrow();
+    /** The highest level in a snapshot. */
+    static final int LATEST_STATE_LEVEL = 2;
 
     static final int HEADER_BYTES = Load.HEADER_BYTES;
     private static final int FIRST = 16;
     private static final CommandKind[] ALL = values();
 
     private final byte code;
-    private final int level;
+    private final int version;
+    private final int stateLevel;
 
-    CommandKind(int code, int level) {
+    CommandKind(int code, int version, int stateLevel) {
         this.code = (byte) code;
-        this.level = level;
+        this.version = version;
+        this.stateLevel = stateLevel;
     }
 
-    /** Returns the command version that every member must support before a leader accepts this kind. */
-    public int level() {
-        return level;
+    /** Returns the version that a store needs for a command; throws like {@link #of}. */
+    public static int versionNeededBy(ByteBuffer command) {
+        return hasKind(command) ? of(command).version : VERSIONS.existing();
     }
 
-    /** Returns the level that a reader of the state needs afterwards. A replacement leaves nothing that an older release lacks. */
+    private int version() {
+        return version;
+    }
+
+    /** Returns the byte before the leases in a snapshot after this kind. It remains because members of 1.5 must get the same digest. */
     int stateLevel() {
-        return this == REPLACEMENT ? 0 : level;
+        return stateLevel;
     }
 
     byte code() {

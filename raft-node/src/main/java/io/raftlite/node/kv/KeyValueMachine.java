@@ -213,7 +213,7 @@ public final class KeyValueMachine implements StateMachine {
         return keys.leases().count();
     }
 
-    /** Returns the highest {@link CommandKind#level} among the applied commands; every member must support it. */
+    /** Returns the highest level among the applied commands, which a snapshot names before its leases. */
     public int level() {
         return level;
     }

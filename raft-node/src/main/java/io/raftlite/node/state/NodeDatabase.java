@@ -1,5 +1,6 @@
 package io.raftlite.node.state;
 
+import io.raftlite.EntryId;
 import io.raftlite.RaftException;
 import io.raftlite.RecoveredState;
 import io.raftlite.common.SerialExecutor;
@@ -8,9 +9,13 @@ import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.DiskBudget;
 import io.raftlite.node.storage.DiskReservation;
 import io.raftlite.node.storage.FileTree;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.version.SnapshotHead;
+import io.raftlite.version.UnknownVersionException;
+import io.raftlite.version.VersionEntry;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,19 +84,22 @@ public final class NodeDatabase {
         RecoveredState log = data.log().recovered();
         long base = log.base().index();
         try {
+            KnownVersions known = KnownVersions.of(machine);
+            SnapshotHead head = head(data, log.base().last());
+            // An older program must not open a database that it may take for damaged.
+            known.require("the group", head.version());
             directory.recover();
             state.open(data.incarnation(), base, log.lastIndex());
-            if (base > 0) {
-                try (InputStream content =
-                        data.log().snapshots().peek(log.base().last())) {
-                    if (DurableState.isReference(content)) {
-                        state.resume(base);
-                    }
-                }
+            known.require("the group", known.riseOf(state.stateVersion()));
+            if (head.isReference()) {
+                state.resume(base);
             }
             logger.info("{} [STATE] opened the database index={}", name, state.commitIndex());
         } catch (IOException | RuntimeException failure) {
             closeNow();
+            if (failure instanceof UnknownVersionException || failure.getCause() instanceof UnknownVersionException) {
+                throw new IOException(failure.getMessage(), failure);
+            }
             String fault = failure instanceof IllegalStateException
                     ? String.valueOf(failure.getMessage())
                     : "cannot open the database in " + directory.current() + ": " + failure
@@ -103,11 +111,20 @@ public final class NodeDatabase {
         }
     }
 
+    private static SnapshotHead head(DataDirectory data, EntryId base) throws IOException {
+        if (base.index() == 0) {
+            return new SnapshotHead(false, VersionEntry.NONE);
+        }
+        try (InputStream content = data.log().snapshots().peek(base)) {
+            return SnapshotHead.readFrom(content);
+        }
+    }
+
     /** See {@link DurableState#begin}; {@link #open} follows. */
-    public Snapshot begin(long incarnation, long index, long timeMillis, ByteBuffer keyHashes, InputStream backup)
+    public Snapshot begin(long incarnation, ApplyContext last, ByteBuffer keyHashes, InputStream backup)
             throws IOException {
         directory.recover();
-        return state.begin(incarnation, index, timeMillis, keyHashes, backup);
+        return state.begin(incarnation, last, keyHashes, backup);
     }
 
     /** Returns the state machine for the replica. */
@@ -203,19 +220,31 @@ public final class NodeDatabase {
         return FileTree.bytes(directory.current());
     }
 
-    /** Writes the content of a backup, with everything that is applied now; blocks. */
-    public void backUpTo(OutputStream out, DiskBudget disk) throws IOException {
+    /**
+     * Writes the content of a backup, with everything that is applied now; blocks.
+     *
+     * @param version what the header of the backup says, which precedes the copy
+     */
+    public void backUpTo(OutputStream out, DiskBudget disk, int version) throws IOException {
         Path copy = directory.temporary();
         try (DiskReservation space = disk.open(DiskBudget.Work.BACKUP, copy)) {
             if (copyTo(copy, space, () -> {})) {
+                requireVersion(version);
                 new Archive(copy).writeTo(out, space);
                 return;
             }
             // Uses a file, because a read that waits for a slow client would keep a restore from closing the database.
             streamTo(copy, space, machine::snapshot);
+            requireVersion(version);
             Files.copy(copy.resolve(StateDirectory.STREAM), out);
         } finally {
             StateDirectory.discard(copy);
+        }
+    }
+
+    private void requireVersion(int version) throws IOException {
+        if (state.stateVersion() != version) {
+            throw new IOException("the version of the group has risen during the backup; try again");
         }
     }
 

@@ -11,9 +11,11 @@ import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -91,8 +93,8 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand();
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return machine.scheduledCommand(last);
     }
 
     @Override
@@ -114,11 +116,18 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        ByteBuffer response = machine.apply(index, timeMillis, command);
-        history.applied(index);
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        ByteBuffer response = machine.apply(entry, command);
+        history.applied(entry.index());
         measure();
         return response;
+    }
+
+    @Override
+    public void migrate(ApplyContext entry) {
+        machine.migrate(entry);
+        history.applied(entry.index());
+        measure();
     }
 
     private void measure() {
@@ -161,12 +170,12 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-        restore(0, snapshot);
+        restore(new ApplyContext(0, 0, CommandKind.VERSIONS.existing()), snapshot);
     }
 
     @Override
-    public void restore(long index, InputStream snapshot) throws IOException {
-        machine.restore(index, snapshot);
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        machine.restore(last, snapshot);
         measure();
     }
 
@@ -180,7 +189,8 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
-    public void replace(long index, Supplier<InputStream> content) throws IOException {
+    public void replace(ApplyContext entry, Supplier<InputStream> content) throws IOException {
+        long index = entry.index();
         try {
             StoreReplacement.apply(content, index, machine, newBytes -> {
                 if (capacity.heldBytes() + newBytes > capacity.ownLimitBytes()) {
@@ -188,6 +198,14 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
                 }
             });
             history.applied(index);
+        } catch (StoreReplacement.NotEmptyException | StoreReplacement.TooLargeException refusedByAll) {
+            throw refusedByAll;
+        } catch (IOException unreadable) {
+            // The sender of every release has read the backup before its first command, so it replaces its keys.
+            throw new IllegalStateException(
+                    "the cluster has restored a backup that this member cannot read (" + unreadable.getMessage()
+                            + "); start it with the release of the member that took the restore",
+                    unreadable);
         } finally {
             measure();
         }
@@ -235,8 +253,13 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
-    public int commandVersion() {
-        return CommandKind.LATEST_LEVEL;
+    public Optional<Versions> declaredVersions() {
+        return Optional.of(CommandKind.VERSIONS);
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return CommandKind.versionNeededBy(command);
     }
 
     @Override

@@ -47,7 +47,7 @@ class RestoreSenderTest {
         byte[] backup = new byte[40 * RestoreProtocol.CHUNK_BYTES];
 
         long index = new RestoreSender(node, restore -> Optional.empty())
-                .restore(new ByteArrayInputStream(backup), backup.length, 0, List.of());
+                .restore(new ByteArrayInputStream(backup), RestoreProtocol.begin(backup.length), 0, List.of());
 
         assertThat(index).as("the begin, the chunks, and the end").isEqualTo(42);
         assertThat(node.refused).isBetween(1, 10);

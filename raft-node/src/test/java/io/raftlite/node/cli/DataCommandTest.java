@@ -10,8 +10,10 @@ import io.raftlite.NodeId;
 import io.raftlite.node.DurableSum;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.node.RaftNode;
+import io.raftlite.node.VersionedSum;
 import io.raftlite.node.storage.Birth;
 import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.ports.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -147,6 +149,22 @@ class DataCommandTest {
 
         assertThat(run("data", "verify", data.toString())).isEqualTo(1);
         assertThat(out.toString()).contains("the snapshot refers to a database");
+    }
+
+    @Test
+    void a_rise_is_shown_as_a_version(@TempDir Path data) throws Exception {
+        NodeConfig config = NodeConfig.builder(
+                        "sum", "A", Map.of("A", URI.create("http://127.0.0.1:" + FreePorts.next())))
+                .data(data)
+                .build();
+        try (RaftNode node = RaftNode.start(config, new VersionedSum(true, 2))) {
+            node.raiseVersion(2).get(1, TimeUnit.MINUTES);
+        }
+
+        assertThat(run("data", "inspect", data.toString())).isZero();
+        assertThat(out.toString().lines()).contains("version    2");
+        assertThat(run("data", "dump", data.toString())).isZero();
+        assertThat(out.toString()).contains("\tversion\t2");
     }
 
     @Test

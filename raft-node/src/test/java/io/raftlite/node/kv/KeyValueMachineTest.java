@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.kv.Reply.Outcome;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -116,7 +117,8 @@ class KeyValueMachineTest {
         restored.restore(new ByteArrayInputStream(bytes.toByteArray()));
 
         assertThat(restored.level()).isEqualTo(machine.level());
-        assertThat(kind.level()).isLessThanOrEqualTo(CommandKind.LATEST_LEVEL);
+        assertThat(CommandKind.versionNeededBy(command)).isEqualTo(3);
+        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 3, false));
     }
 
     @Test

@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.DurableSum;
+import io.raftlite.node.Sum;
+import io.raftlite.node.VersionedSum;
+import io.raftlite.node.storage.DiskBudget;
+import io.raftlite.node.storage.DiskReservation;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableState;
+import io.raftlite.version.UnknownVersionException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +31,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that stops waits only some seconds for its state machine. Then it interrupts it, and frees the data directory. */
 class NodeDatabaseTest {
@@ -72,7 +81,11 @@ class NodeDatabaseTest {
     }
 
     private NodeDatabase open(DurableSum machine) throws IOException {
-        NodeDatabase database = new NodeDatabase("A", machine, data, threads, threads);
+        return open(machine, data);
+    }
+
+    private NodeDatabase open(DurableSum machine, Path directory) throws IOException {
+        NodeDatabase database = new NodeDatabase("A", machine, directory, threads, threads);
         database.directory().recover();
         database.state().open(1, 0, 10);
         return database;
@@ -108,6 +121,56 @@ class NodeDatabaseTest {
         stopDuring(database, () -> add(database.state(), 1));
 
         assertThat(open(new DurableSum(true)).state().commitIndex()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_received_state_that_is_ahead_of_a_rise_has_its_version(boolean hasFiles, @TempDir Path peer)
+            throws Exception {
+        NodeDatabase leader = open(new VersionedSum(hasFiles, 2));
+        add(leader.state(), 1);
+        leader.state().migrate(new ApplyContext(2, 0, 2));
+        NodeDatabase older = open(new VersionedSum(hasFiles, 1), peer);
+        Path copy = older.directory().temporary();
+        try (DiskReservation space = DiskBudget.UNLIMITED.open(DiskBudget.Work.BACKUP, copy)) {
+            leader.exportTo(copy, 1, space);
+        }
+        older.directory().keep(copy, 1);
+        assertThatThrownBy(() -> older.state().resume(1)).isInstanceOf(UnknownVersionException.class);
+        VersionedSum sum = new VersionedSum(hasFiles, 2);
+        DurableState upgraded = open(sum, peer).state();
+
+        upgraded.resume(1);
+        upgraded.migrate(new ApplyContext(2, 0, 2));
+
+        assertThat(sum.query(Sum.number(0))).isEqualTo(Sum.number(12));
+        assertThat(upgraded.stateVersion()).isEqualTo(2);
+        assertThat(sum.restored).isEqualTo(hasFiles ? List.of() : List.of(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_backup_fails_if_the_version_rises_after_its_header(boolean hasFiles) throws Exception {
+        NodeDatabase database = open(new VersionedSum(hasFiles, 2));
+
+        database.state().migrate(new ApplyContext(1, 0, 2));
+
+        assertThatThrownBy(() -> database.backUpTo(OutputStream.nullOutputStream(), DiskBudget.UNLIMITED, 1))
+                .hasMessageContaining("has risen");
+    }
+
+    @Test
+    void a_backup_whose_migration_fails_leaves_the_old_database() throws Exception {
+        DurableState state = open(new VersionedSum(true, 2)).state();
+        state.migrate(new ApplyContext(1, 0, 2));
+
+        assertThatThrownBy(() -> state.replace(
+                        new ApplyContext(2, 0, 2),
+                        1,
+                        new ByteArrayInputStream(Sum.number(-1).array())))
+                .hasMessage("a negative sum");
+
+        assertThat(open(new VersionedSum(true, 2)).state().query(Sum.number(0))).isEqualTo(Sum.number(2));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -85,7 +86,9 @@ class ChangeHistoryTest {
         StoreMachine machine =
                 Machines.of(new StoreCapacity("A", MemoryPlan.ofProcess()::storeBytes, new AtomicLong()), history);
         ByteBuffer whole = StandardCharsets.UTF_8.encode("before " + text + " after");
-        machine.apply(1, 0, whole.slice(7, whole.remaining() - 13).asReadOnlyBuffer());
+        machine.apply(
+                new ApplyContext(1, 0, 3),
+                whole.slice(7, whole.remaining() - 13).asReadOnlyBuffer());
 
         assertThat(after(0)).containsExactly("1 " + change);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.Command;
+import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,7 @@ class ClientQuotasTest {
     private final StoreMachine machine = Machines.named("A");
 
     private void apply(String command) {
-        machine.apply(machine.size().keys() + 1, 0, bytes(command));
+        machine.apply(new ApplyContext(machine.size().keys() + 1, 0, 3), bytes(command));
     }
 
     private void fill(String key, int percent) {

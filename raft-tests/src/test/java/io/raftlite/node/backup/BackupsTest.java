@@ -75,7 +75,8 @@ class BackupsTest {
         @Override
         public long restore(Path file) throws IOException {
             try (InputStream content = BackupFormat.content(file)) {
-                return new RestoreSender(this, machine::completion).restore(content, Files.size(file), 0, List.of());
+                return new RestoreSender(this, machine::completion)
+                        .restore(content, RestoreProtocol.begin(Files.size(file)), 0, List.of());
             }
         }
 

@@ -1,7 +1,9 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -16,6 +18,8 @@ import java.util.function.Predicate;
 
 /** The production {@link StoreMachine}, with all that it keeps beside the replicated state. */
 public class SimulatedStore implements StateMachine {
+    private static final int VERSION = CommandKind.VERSIONS.existing();
+
     /** The result of {@link #read} if changes are forgotten. */
     public static final long FORGOTTEN = ChangeHistory.FORGOTTEN;
 
@@ -47,7 +51,7 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand();
+        return machine.scheduledCommand(new ApplyContext(0, 0, VERSION));
     }
 
     @Override
@@ -57,7 +61,7 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        ByteBuffer answer = machine.apply(index, timeMillis, command.duplicate());
+        ByteBuffer answer = machine.apply(new ApplyContext(index, timeMillis, VERSION), command.duplicate());
         List<Change> changes = new ArrayList<>();
         readHistory(index - 1, key -> true, changes);
         listener.applied(index, timeMillis, command, changes);
@@ -108,6 +112,6 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public void restore(long index, InputStream snapshot) throws IOException {
-        machine.restore(index, snapshot);
+        machine.restore(new ApplyContext(index, 0, VERSION), snapshot);
     }
 }

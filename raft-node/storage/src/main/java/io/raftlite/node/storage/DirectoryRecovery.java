@@ -6,6 +6,8 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.version.SnapshotHead;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -55,8 +57,10 @@ public final class DirectoryRecovery {
     /**
      * Lets a recovered log begin at the index of its database, and closes the directory. The database was received from the leader, and
      * the quorum was lost before the entries arrived. The sessions stay those of the received snapshot.
+     *
+     * @param risenTo the last rise in the database, whose entry may be among the missing ones
      */
-    public static void skipTo(DataDirectory data, long index, long databaseTimeMillis) throws IOException {
+    public static void skipTo(DataDirectory data, long index, long databaseTimeMillis, int risenTo) throws IOException {
         try (data) {
             RecoveredState state = data.log().recovered();
             SnapshotMeta base = state.base();
@@ -72,6 +76,9 @@ public final class DirectoryRecovery {
             data.log()
                     .begin(new SnapshotMeta(last, timeMillis, base.configurationIndex(), base.configuration()), out -> {
                         try (InputStream content = data.log().snapshots().peek(base.last())) {
+                            SnapshotHead head = SnapshotHead.readFrom(content);
+                            new SnapshotHead(head.isReference(), Math.max(head.version(), risenTo))
+                                    .writeTo(new DataOutputStream(out));
                             content.transferTo(out);
                         }
                     });

@@ -6,6 +6,8 @@ import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.RecoveredState;
 import io.raftlite.replica.DurableState;
+import io.raftlite.version.SnapshotHead;
+import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -226,6 +228,34 @@ public final class OfflineData implements AutoCloseable {
         } catch (IOException reportedAsDamage) {
             return false;
         }
+    }
+
+    /** Opens the content of the snapshot with which the log begins; it has no bytes if there is none. */
+    public InputStream baseContent() throws IOException {
+        EntryId base = intactLog().state().base().last();
+        return base.index() == 0 ? InputStream.nullInputStream() : SnapshotFiles.open(disk, base);
+    }
+
+    /** Returns the versions that the base snapshot and the rises after it name, committed or not, in the order of the log. */
+    public List<Integer> versions() throws IOException {
+        List<Integer> versions = new ArrayList<>();
+        long base = intactLog().state().base().index();
+        // The snapshots of a shared log have no content of a replica.
+        if (base > 0 && !birth().equals(SharedLog.BIRTH)) {
+            try (InputStream content = baseContent()) {
+                int version = SnapshotHead.readFrom(content).version();
+                if (version != VersionEntry.NONE) {
+                    versions.add(version);
+                }
+            }
+        }
+        forEachEntry(entry -> {
+            int version = VersionEntry.versionOf(entry);
+            if (version != VersionEntry.NONE && entry.index() > base) {
+                versions.add(version);
+            }
+        });
+        return versions;
     }
 
     /** Returns the first index in the log; the last one plus 1 if it has no entries. */

@@ -1,0 +1,68 @@
+package io.raftlite.node.bootstrap;
+
+import io.raftlite.Entry;
+import io.raftlite.SnapshotMeta;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.node.backup.RestorableMachine;
+import io.raftlite.node.kv.CommandKind;
+import io.raftlite.node.state.KnownVersions;
+import io.raftlite.node.storage.OfflineData;
+import io.raftlite.replica.DurableStateMachine;
+import io.raftlite.replica.Replica;
+import io.raftlite.replica.StateMachine;
+import io.raftlite.version.VersionEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Finds out whether a program would halt at the data of a stopped member, and changes nothing. Every entry counts, because a member
+ * cannot know by itself that one is not committed.
+ *
+ * @param machine a new one; empty for the store, and for a program that does not pass its machine
+ */
+public record StartCheck(Optional<StateMachine> machine) {
+    public static final StartCheck WITHOUT_MACHINE = new StartCheck(Optional.empty());
+
+    /** Throws if the snapshot or the log has a version that the program lacks. */
+    public void requireVersions(OfflineData data) throws IOException {
+        for (int version : data.versions()) {
+            requireVersion("the group", version);
+        }
+    }
+
+    /** See {@link KnownVersions#require}. */
+    void requireVersion(String subject, int risenTo) throws IOException {
+        boolean isRiseOfStore = risenTo > CommandKind.VERSIONS.existing() && risenTo <= CommandKind.VERSIONS.latest();
+        if (machine.isPresent()) {
+            KnownVersions.of(machine.get()).require(subject, risenTo);
+        } else if (risenTo != VersionEntry.NONE && !isRiseOfStore) {
+            throw new IOException(
+                    subject + " has risen to version " + risenTo
+                            + ", which no store of this release does; the data is intact: use a release that knows that version. A program with its own state machine passes that to RaftNode.check");
+        }
+    }
+
+    /** Lets a machine in memory read the snapshot and apply the log. A database would be changed by that. */
+    void replay(NodeConfig config, OfflineData data) throws IOException {
+        if (machine.isEmpty() || machine.get() instanceof DurableStateMachine) {
+            return;
+        }
+        SnapshotMeta base = data.state().orElseThrow().base();
+        RestorableMachine restorable =
+                new RestorableMachine(config.name(), machine.get(), config.spoolDirectory(), false);
+        try (InputStream content = data.baseContent()) {
+            Consumer<Entry> applier = Replica.dryRun(restorable, restorable::restoreIndex, base, content);
+            data.forEachEntry(entry -> {
+                if (entry.index() > base.index()) {
+                    applier.accept(entry);
+                }
+            });
+        } catch (RuntimeException halt) {
+            throw new IOException("the node would halt: " + halt.getMessage(), halt);
+        } finally {
+            restorable.close();
+        }
+    }
+}
