@@ -94,7 +94,9 @@ final class OutdatedCopy {
                 && own.isCalledWipedBy(sender)
                 && sender.configurationIndex() > own.configurationIndex()) {
             // A copy that leads beside the barring side may have committed entries of its own.
-            Cause cause = server.role() instanceof Leader || server.forks().mayCommitAlone() ? Cause.SUPERSEDED : Cause.BARRED;
+            Cause cause = server.role() instanceof Leader || server.forks().mayCommitAlone()
+                    ? Cause.SUPERSEDED
+                    : Cause.BARRED;
             take(cause, new EntryId(sender.configurationIndex(), 0));
         }
     }

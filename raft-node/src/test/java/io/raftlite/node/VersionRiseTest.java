@@ -145,7 +145,8 @@ class VersionRiseTest {
                     .hasMessageContaining("C runs a release without versions")
                     .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
                             .isEqualTo("conflict"));
-            assertThatThrownBy(() -> done(client.typed(LONGS::encode, LONGS::decode).submit(2L)))
+            assertThatThrownBy(() ->
+                            done(client.typed(LONGS::encode, LONGS::decode).submit(2L)))
                     .cause()
                     .hasMessageContaining("C runs a release without versions")
                     .isInstanceOfSatisfying(RaftClientException.Refused.class, refusal -> assertThat(refusal.code())
@@ -182,7 +183,12 @@ class VersionRiseTest {
         assertThat(submit(leader, 2)).isEqualTo(2);
 
         start("B", FIRST);
+        nodes.reserve("C");
 
+        try (RaftClient client = client("A")) {
+            assertThatThrownBy(() -> client.admin().add("C", nodes.addresses().get("C")))
+                    .hasMessageContaining("C does not respond");
+        }
         assertThatThrownBy(() -> done(leader.change(add("B"))))
                 .hasMessageContaining("the group has version 2, but B runs a release without versions");
         assertThat(leader.status().configuration().members()).hasSize(1);

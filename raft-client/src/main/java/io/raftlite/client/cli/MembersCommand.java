@@ -6,6 +6,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Repair;
 import io.raftlite.client.admin.VersionChanges;
 import io.raftlite.client.doctor.GroupVersions;
+import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Endpoint;
 import java.io.IOException;
@@ -40,7 +41,8 @@ final class MembersCommand extends Subcommand {
         if (members.leader().isEmpty()) {
             context.note("note: there is no leader now; this is the member list of one node");
         }
-        MembersView.print(context, members, new VersionChanges(context.admin().requests()).survey());
+        Survey survey = new VersionChanges(context.admin().requests()).survey();
+        MembersView.print(context, members, survey.status(), survey.versions());
         return ExitCode.DONE;
     }
 

@@ -9,7 +9,6 @@ import io.raftlite.client.NodeStatus;
 import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.doctor.NodeStatuses;
-import io.raftlite.client.doctor.Survey;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Json;
 import io.raftlite.health.GroupHealth;
@@ -31,12 +30,11 @@ final class MembersView {
         print(context, members, MemberLists.health(members, states), Map.of(), new GroupVersions(List.of(), false));
     }
 
-    static void print(CommandContext context, Members members, Survey survey) {
-        ClusterStatus status = survey.status();
+    static void print(CommandContext context, Members members, ClusterStatus status, GroupVersions versions) {
         Map<String, String> releases = status.nodes().stream()
                 .filter(node -> !node.version().isEmpty())
                 .collect(Collectors.toMap(NodeStatus::id, NodeStatus::version, (one, same) -> one));
-        print(context, members, MemberLists.health(members, states(status)), releases, survey.versions());
+        print(context, members, MemberLists.health(members, states(status)), releases, versions);
     }
 
     /** @param releases the known versions, by member id; if there are none, the column is omitted */

@@ -10,6 +10,7 @@ import io.raftlite.client.FakeNode;
 import io.raftlite.client.Members;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.admin.NodeRemoval;
+import io.raftlite.client.doctor.GroupVersions;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.placement.Overview;
 import io.raftlite.protocol.ConditionCode;
@@ -148,7 +149,10 @@ class HealthViewsTest {
         try (RaftClient client =
                 RaftClient.builder().endpoints(List.of(FakeNode.dead())).build()) {
             MembersView.print(
-                    new CommandContext(client, out, out, CommandContext.Format.text, false, false), members, status);
+                    new CommandContext(client, out, out, CommandContext.Format.text, false, false),
+                    members,
+                    status,
+                    GroupVersions.of(status, List.of()));
         }
         return text.toString();
     }

@@ -19,6 +19,7 @@ import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.members.MemberAddresses;
 import io.raftlite.protocol.DigestResponse;
 import io.raftlite.protocol.MembersResponse;
 import io.raftlite.protocol.TransferResponse;
@@ -93,7 +94,35 @@ public final class AdminHandlers {
             // These changes move the group, as its route in the catalog does.
             request.sender().require(Permission.ADMIN_ALL);
         }
-        return gateway.write(request, () -> node.calls().change(change).thenCompose(this::awaitCommitted));
+        return gateway.write(request, () -> requireRunning(change)
+                .thenCompose(runs -> node.calls().change(change))
+                .thenCompose(this::awaitCommitted));
+    }
+
+    /**
+     * After a rise, refuses to add a node that does not respond, because the leader could not check its version. A node asks to join before
+     * it serves requests, and repeats that. The new member of a run-time group starts only after it was added.
+     */
+    private CompletableFuture<?> requireRunning(ConfigurationChange change) {
+        if (!(change.steps().get(0) instanceof ConfigurationChange.Add add)
+                || change.force()
+                || node.report().isRunTimeGroup()
+                || node.report().versions().filter(VersionInfo::risen).isEmpty()
+                || node.status().configuration().contains(add.id())) {
+            return completedFuture(change);
+        }
+        return CompletableFuture.runAsync(
+                () -> {
+                    ConfigurationChange.Add inGroup = (ConfigurationChange.Add)
+                            MemberAddresses.read(change, node.status()).steps().get(0);
+                    if (node.peers().tryStatus(inGroup.address()).isEmpty()) {
+                        throw new RaftException.Rejected(
+                                RaftException.Rejected.Reason.INVALID_CHANGE,
+                                add.id() + " does not respond, so it may not know version " + versionInForce()
+                                        + ", which the group has; start it first, or add it with --force");
+                    }
+                },
+                node.background());
     }
 
     private List<ConfigurationChange.Step> steps(JsonBody body) {

@@ -7,7 +7,6 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.RaftException.Rejected;
-import io.raftlite.common.Timer;
 import io.raftlite.node.calls.Call;
 import io.raftlite.node.members.PeerVersions;
 import io.raftlite.protocol.VersionInfo;
@@ -15,7 +14,6 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.VersionStatus;
 import io.raftlite.version.VersionPoll;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +28,6 @@ import java.util.stream.IntStream;
  * a member is added. Thread-safe; nothing blocks.
  */
 final class VersionChecks implements VersionPoll {
-    /** A node asks to join just before it begins to serve requests. */
-    private static final Duration START_PAUSE = Duration.ofSeconds(1);
-
     private final Engine engine;
     private final StateMachine machine;
     private final PeerVersions peers;
@@ -139,21 +134,11 @@ final class VersionChecks implements VersionPoll {
             if (risen.isPresent()
                     && step instanceof ConfigurationChange.Add add
                     && !engine.status().configuration().contains(add.id())) {
-                checks.add(askAdded(add)
+                checks.add(peers.ask(add.id(), add.address())
                         .thenAccept(response -> response.ifPresent(theirs -> PeerVersions.requireKnown(
                                 risen.get().inForce(), add.id().value(), theirs))));
             }
         }
         return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new));
-    }
-
-    private CompletableFuture<Optional<VersionInfo>> askAdded(ConfigurationChange.Add add) {
-        return peers.ask(add.id(), add.address())
-                .thenCompose(first -> first.isPresent()
-                        ? completedFuture(first)
-                        : Timer.OF_NODES
-                                .completeAfter(
-                                        START_PAUSE, new CompletableFuture<Boolean>(), () -> true, engine.background())
-                                .thenCompose(paused -> peers.ask(add.id(), add.address())));
     }
 }
