@@ -243,8 +243,13 @@ public final class Replica {
      * Both throw what would halt a replica.
      */
     public static Consumer<Entry> dryRun(
-            StateMachine machine, LongSupplier restoreIndex, SnapshotMeta base, InputStream content) {
+            StateMachine machine,
+            LongSupplier restoreIndex,
+            ApplyObserver observer,
+            SnapshotMeta base,
+            InputStream content) {
         Applier applier = new Applier(machine, Optional.empty(), restoreIndex, SessionMemory.UNLIMITED);
+        applier.observeWith(observer);
         if (base.index() > 0) {
             var unused = applier.restore(base, content);
         }

@@ -1,8 +1,12 @@
 package io.raftlite.node.bootstrap;
 
 import io.raftlite.Entry;
+import io.raftlite.RaftConfig;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.driver.MemberAssembly;
 import io.raftlite.node.NodeConfig;
+import io.raftlite.node.NodeException;
+import io.raftlite.node.backup.NodeStateMachine;
 import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.state.KnownVersions;
@@ -10,6 +14,8 @@ import io.raftlite.node.storage.OfflineData;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.version.Program;
+import io.raftlite.version.ProgramGuard;
 import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,16 +50,33 @@ public record StartCheck(Optional<StateMachine> machine) {
         }
     }
 
-    /** Lets a machine in memory read the snapshot and apply the log. A database would be changed by that. */
-    void replay(NodeConfig config, OfflineData data) throws IOException {
-        if (machine.isEmpty() || machine.get() instanceof DurableStateMachine) {
+    /**
+     * Compares the program with its last release. A machine in memory then reads the snapshot and applies the log; a database would be changed
+     * by that.
+     */
+    void replay(NodeConfig config, OfflineData data) throws IOException, NodeException {
+        if (machine.isEmpty()) {
             return;
         }
+        Program program =
+                MemberAssembly.programOf(machine.get(), config.settings().acceptsChangedProgram());
+        ProgramGuard.Start start = NodeBootstrap.readProgram(config, program, 0);
+        if (machine.get() instanceof DurableStateMachine) {
+            return;
+        }
+        RaftConfig member = RaftConfig.builder(data.birth().self(), data.birth().cluster())
+                .name(config.name())
+                .incarnation(data.incarnation())
+                .build();
+        ProgramGuard guard = new ProgramGuard(start, member, data.state().orElseThrow(), false);
+        guard.ignore(NodeStateMachine::isReserved);
+        // A closed guard compares, and stores nothing.
+        guard.close();
         SnapshotMeta base = data.state().orElseThrow().base();
         RestorableMachine restorable =
                 new RestorableMachine(config.name(), machine.get(), config.spoolDirectory(), false);
         try (InputStream content = data.baseContent()) {
-            Consumer<Entry> applier = Replica.dryRun(restorable, restorable::restoreIndex, base, content);
+            Consumer<Entry> applier = Replica.dryRun(restorable, restorable::restoreIndex, guard, base, content);
             data.forEachEntry(entry -> {
                 if (entry.index() > base.index()) {
                     applier.accept(entry);
