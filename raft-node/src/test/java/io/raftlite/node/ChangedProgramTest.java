@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.driver.ReplicaDriver;
 import io.raftlite.node.storage.DiskStorage;
 import io.raftlite.ports.FreePorts;
+import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
@@ -130,6 +131,11 @@ class ChangedProgramTest {
     void changed_rule_halts_each_start_until_it_is_accepted_once() throws Exception {
         book(config(), new Hotel(0, 0, 99), 20);
 
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Retyped()))
+                .hasMessageContaining("would misread");
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Hotel(1, 2, 14)))
+                .hasMessageContaining("gives other results");
+        RaftNode.check(config().acceptChangedProgram(true).build(), new Hotel(1, 2, 14));
         for (int start = 0; start < 2; start++) {
             try (RaftNode node = RaftNode.start(config().build(), new Hotel(1, 2, 14))) {
                 assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("gives other results");
@@ -166,7 +172,7 @@ class ChangedProgramTest {
     }
 
     @Test
-    void new_group_with_a_first_index_rises_and_may_then_drop_its_old_version() throws Exception {
+    void new_group_with_a_first_index_rises_and_may_then_drop_its_old_version(@TempDir Path backups) throws Exception {
         Hotel hotel = new Hotel(1, 2, 99);
         try (RaftNode node = RaftNode.start(config().firstIndex(500).build(), hotel)) {
             node.submit(hotel, 1L).get(1, MINUTES);
@@ -174,7 +180,13 @@ class ChangedProgramTest {
         }
 
         assertThat(hotel.version).isEqualTo(2);
-        assertThat(book(config(), new Hotel(2, 2, 99), 1)).isEqualTo(2);
+        Hotel later = new Hotel(2, 2, 99);
+        try (RaftNode node = RaftNode.start(config().build(), later)) {
+            assertThat(node.submit(later, 1L).get(1, MINUTES)).isEqualTo(2);
+            node.backup(backups.resolve("hotel"));
+            node.restore(backups.resolve("hotel"));
+        }
+        assertThat(BackupFormat.header(backups.resolve("hotel")).version()).isEqualTo(2);
     }
 
     @Test

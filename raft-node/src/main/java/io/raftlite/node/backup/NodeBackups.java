@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     private final DiskReservation openRestore;
 
     private final LongSupplier logTimeMillis;
+    private final BooleanSupplier hasRisen;
     private final Supplier<ByteBuffer> lastKeyHashes;
     private final Supplier<String> catalogFields;
     private final AbandonedRestoreDetector abandoned = new AbandonedRestoreDetector();
@@ -87,11 +89,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
             BackupTrial trial,
             DiskBudget disk,
             LongSupplier logTimeMillis,
+            BooleanSupplier hasRisen,
             Supplier<ByteBuffer> lastKeyHashes,
             Supplier<String> catalogFields) {
         this.lastKeyHashes = lastKeyHashes;
         this.catalogFields = catalogFields;
         this.logTimeMillis = logTimeMillis;
+        this.hasRisen = hasRisen;
         this.trial = trial;
         this.disk = disk;
         this.openRestore = disk.open(DiskBudget.Work.RESTORE, () -> 0);
@@ -130,9 +134,7 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
                 throw Calls.reason(failure);
             }
             String origin = Backup.origin(
-                    identity()
-                            + (at.version > versions.existing() ? " version=" + at.version : "")
-                            + BackupHeader.keysField(keys),
+                    identity() + (isNamed(at.version) ? " version=" + at.version : "") + BackupHeader.keysField(keys),
                     node.status().logId(),
                     Instant.now(),
                     logTimeMillis.getAsLong(),
@@ -279,15 +281,20 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
     }
 
     /**
-     * Raises the group to the version of a backup, and returns that; {@link VersionEntry#NONE} if it needs no rise. A rise cannot be undone, so
+     * Raises the group to the version of a backup, and returns that; {@link VersionEntry#NONE} before the first rise. A rise cannot be undone, so
      * it follows all checks. The members may refuse it, so it precedes the jump. Blocks.
      */
     private int raiseVersionFor(BackupHeader backup) throws IOException {
-        int risenTo = versions.riseOf(versionOf(backup));
-        if (risenTo != VersionEntry.NONE) {
-            Backups.awaitPreparation(applicationCalls.raiseVersion(risenTo));
+        int version = versionOf(backup);
+        if (version > versions.existing()) {
+            Backups.awaitPreparation(applicationCalls.raiseVersion(version));
         }
-        return risenTo;
+        return isNamed(version) ? version : VersionEntry.NONE;
+    }
+
+    /** After a rise, releases may declare different existing versions, so a backup and its restore name even that one. */
+    private boolean isNamed(int version) {
+        return version > versions.existing() || hasRisen.getAsBoolean();
     }
 
     /** Returns the last index in a backup of this log; else 0. A recovery changes the cluster id, and may have dropped its entries. */

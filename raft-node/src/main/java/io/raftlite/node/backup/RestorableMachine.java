@@ -12,6 +12,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -362,8 +363,8 @@ public final class RestorableMachine implements StateMachine {
     }
 
     private Outcome loadBackup(long index, PendingRestore restore) {
-        int version = restore.risenTo() == VersionEntry.NONE ? versions.existing() : restore.risenTo();
         try {
+            int version = versions.require("the backup", restore.risenTo());
             if (machine instanceof DurableState database) {
                 database.replace(applied, version, restore.content());
             } else if (machine instanceof SelfRestoringMachine own) {
@@ -403,7 +404,7 @@ public final class RestorableMachine implements StateMachine {
 
     /** Halts this member if the sender could read the backup: with its old state, this member would differ from the others. */
     private static void requireUntried(PendingRestore restore, Throwable failure) {
-        if (restore.wasTried()) {
+        if (restore.wasTried() || failure.getCause() instanceof UnknownVersionException) {
             throw new IllegalStateException(
                     "the cluster has restored a backup that this member cannot read (" + failure
                             + "); start it with the same version of the program, and as large a heap, as the member that"

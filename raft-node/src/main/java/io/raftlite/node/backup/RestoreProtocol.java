@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
  * <p>A sender that has {@linkplain BackupTrial tried} the backup announces its exact size. A member that cannot read such a backup
  * halts, because other members can. Earlier releases try nothing, and announce the size of the file, which is larger.
  *
- * <p>Only the backup of a group that has risen needs kind 5. Every other one has the existing version of the program.
+ * <p>Only a group that has risen gets kind 5. After kind 1, the backup has the existing version of the program.
  *
  * <p>All numbers are big-endian. Users cannot send such commands; see {@link #isReserved}.
  */
@@ -146,7 +146,7 @@ public final class RestoreProtocol {
                     case LAST_CHUNK -> chunkBytes >= 0 && chunkBytes <= CHUNK_BYTES;
                     case BEGIN, DROP -> in.remaining() == Long.BYTES && in.getLong() >= 0;
                     case BEGIN_VERSIONED ->
-                        in.remaining() == Long.BYTES + Integer.BYTES && in.getLong() >= 0 && in.getInt() > 1;
+                        in.remaining() == Long.BYTES + Integer.BYTES && in.getLong() >= 0 && in.getInt() > 0;
                     default -> false;
                 };
         if (!isValid) {

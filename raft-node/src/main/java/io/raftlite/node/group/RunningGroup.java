@@ -55,6 +55,7 @@ import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.VersionStatus;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.net.URI;
@@ -206,6 +207,7 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
                 trial,
                 host.diskBudget(),
                 engine::logTimeMillis,
+                () -> node.versionStatus().filter(VersionStatus::hasRisen).isPresent(),
                 () -> engine.lastKeyHashes(BackupHeader.MAX_KEYS),
                 () -> host.catalogFields(config));
     }
