@@ -1,0 +1,118 @@
+package io.raftlite.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.Configuration;
+import io.raftlite.Entry;
+import io.raftlite.EntryId;
+import io.raftlite.HardState;
+import io.raftlite.NodeId;
+import io.raftlite.RaftConfig;
+import io.raftlite.RecoveredState;
+import io.raftlite.version.Program;
+import io.raftlite.version.ProgramGuard;
+import io.raftlite.version.ProgramRecord;
+import io.raftlite.version.ProgramStore;
+import io.raftlite.version.RunRecord;
+import io.raftlite.version.Schema;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ProgramGuardTest {
+    private static final NodeId SELF = NodeId.of("A");
+    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
+    private static final RecoveredState FRESH = RecoveredState.fresh(Configuration.ofVoters(List.of(SELF)));
+
+    private static final class Records implements ProgramStore {
+        private Optional<ProgramRecord> program = Optional.empty();
+        private Optional<RunRecord> run = Optional.empty();
+        private int durableWrites;
+
+        @Override
+        public Optional<ProgramRecord> program() {
+            return program;
+        }
+
+        @Override
+        public Optional<RunRecord> lastRun() {
+            return run;
+        }
+
+        @Override
+        public void store(ProgramRecord next) {
+            program = Optional.of(next);
+            durableWrites++;
+        }
+
+        @Override
+        public void store(RunRecord next) {
+            run = Optional.of(next);
+        }
+    }
+
+    private final Records records = new Records();
+
+    @Test
+    void group_is_still_new_after_a_crash_before_its_rise() throws IOException {
+        assertThat(start("c", FRESH, 1).isNewGroup()).isTrue();
+        assertThat(start("c", log(1), 1).isNewGroup()).isTrue();
+    }
+
+    @Test
+    void group_from_a_backup_is_never_new() throws IOException {
+        assertThat(start("c", FRESH, 0).isNewGroup()).isFalse();
+    }
+
+    @Test
+    void restarts_of_one_release_need_no_fsync() throws IOException {
+        run(FRESH);
+        run(log(1));
+
+        assertThat(records.durableWrites).isEqualTo(1);
+    }
+
+    @Test
+    void last_run_commits_only_the_entry_that_it_has_applied() throws IOException {
+        run(FRESH);
+
+        assertThat(start("c", log(1), 1).withKnownCommit(log(1)).commitHint()).isEqualTo(1);
+        assertThat(start("c", log(2), 1).withKnownCommit(log(2)).commitHint()).isZero();
+        assertThat(start("recovered", log(1), 1).withKnownCommit(log(1)).commitHint())
+                .isZero();
+    }
+
+    @Test
+    void snapshot_of_the_leader_ends_the_comparison_and_begins_the_next() throws IOException {
+        run(FRESH);
+        ProgramGuard guard = start("c", log(1), 1);
+
+        guard.restored(9);
+        guard.reached(9, true);
+
+        assertThat(records.run.orElseThrow().results().marks())
+                .extracting(RunRecord.Mark::index)
+                .containsExactly(9L);
+    }
+
+    private void run(RecoveredState log) throws IOException {
+        ProgramGuard guard = start("c", log, 1);
+        guard.applied(log(1).tail().get(0), EMPTY, EMPTY);
+        guard.reached(1, false);
+        guard.close();
+    }
+
+    private ProgramGuard start(String cluster, RecoveredState log, long firstIndex) throws IOException {
+        ProgramGuard.Start start =
+                ProgramGuard.Start.read(new Program(Schema.NONE, 1, 2, false), Optional.of(records), firstIndex);
+        return new ProgramGuard(
+                start, RaftConfig.builder(SELF, cluster).incarnation(7).build(), log, false);
+    }
+
+    private static RecoveredState log(long term) {
+        Entry only = Entry.of(new EntryId(1, term), 0, Entry.Type.COMMAND, EMPTY);
+        return new RecoveredState(HardState.INITIAL, 0, FRESH.base(), List.of(), List.of(only.id()), 1, List.of(only));
+    }
+}
