@@ -25,6 +25,7 @@ import io.raftlite.node.host.NodeHost;
 import io.raftlite.node.host.ShutdownHook;
 import io.raftlite.node.http.Addresses;
 import io.raftlite.node.http.GroupRouter;
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.store.StoreBudgets;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.replica.DurableStateMachine;
@@ -180,8 +181,13 @@ public final class RaftGroups implements AutoCloseable {
                 }));
         Map<String, Function<String, ? extends StateMachine>> factories = Map.copyOf(builder.kinds);
         Optional<MoveVersions> moves = managed.map(own -> new MoveVersions(
-                host.peerVersions(), own.catalog(), group -> Optional.ofNullable(factories.get(group.kind()))
-                        .flatMap(factory -> machine(factory, group.name()).declaredVersions())));
+                host.peerVersions(),
+                own.catalog(),
+                group -> group.kind().equals(CatalogRoutes.STORE)
+                        ? Optional.of(CommandKind.VERSIONS)
+                        : Optional.ofNullable(factories.get(group.kind()))
+                                .flatMap(factory ->
+                                        machine(factory, group.name()).declaredVersions())));
         this.admin = managed.map(own -> new GroupAdmin(
                 own.catalog(), own::isFixed, config.settings().firstIndex(), moves.orElseThrow()::check));
         this.restorer = managed.map(
