@@ -17,31 +17,31 @@ public class Hotel extends TypedMachine<Hotel.Command, Integer, List<Hotel.Stay>
 
     record Book(String guest, int nights) implements Command {}
 
-@Since(2)
-record Extend(int booking, int nights) implements Command {}
+    @Since(2)
+    record Extend(int booking, int nights) implements Command {}
 
-record Stay(String guest, int nights, int rate) {} // the rate is new, and 0 in old data
+    record Stay(String guest, int nights, int rate) {} // the rate is new, and 0 in old data
 
-public Optional<Versions> declaredVersions() {
-    return Optional.of(new Versions(1, 2)); // the version of existing data, and the latest one
-}
-
-protected void migrateTo(ApplyContext entry) {
-    if (entry.version() == 2) {
-        stays.replaceAll(stay -> new Stay(stay.guest(), stay.nights(), OLD_RATE));
+    public Optional<Versions> declaredVersions() {
+        return Optional.of(new Versions(1, 2)); // the version of existing data, and the latest one
     }
-}
 
-protected Integer apply(Command command, ApplyContext entry) {
-    if (!(command instanceof Book book)) {
-        return extend((Extend) command);
+    protected void migrateTo(ApplyContext entry) {
+        if (entry.version() == 2) {
+            stays.replaceAll(stay -> new Stay(stay.guest(), stay.nights(), OLD_RATE));
+        }
     }
-    if (entry.version() >= 2 && book.nights() > MAX_NIGHTS) { // the version of this entry, also in a replay
-        return REFUSED;
+
+    protected Integer apply(Command command, ApplyContext entry) {
+        if (!(command instanceof Book book)) {
+            return extend((Extend) command);
+        }
+        if (entry.version() >= 2 && book.nights() > MAX_NIGHTS) { // the version of this entry, also in a replay
+            return REFUSED;
+        }
+        stays.add(new Stay(book.guest(), book.nights(), entry.version() >= 2 ? RATE : 0));
+        return stays.size();
     }
-    stays.add(new Stay(book.guest(), book.nights(), entry.version() >= 2 ? RATE : 0));
-    return stays.size();
-}
 
     private int extend(Extend extend) {
         if (extend.booking() < 1 || extend.booking() > stays.size()) {

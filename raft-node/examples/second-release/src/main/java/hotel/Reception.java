@@ -27,15 +27,19 @@ public class Reception {
         }
     }
 
-    static <C> void serve(String id, TypedMachine<C, ?, ?> hotel, Function<String[], C> parse, Supplier<?> stays) throws Exception {
-        try (RaftNode node = RaftNode.start(NodeConfig.builder("hotel", id, MEMBERS).build(), hotel)) {
+    static <C> void serve(String id, TypedMachine<C, ?, ?> hotel, Function<String[], C> parse, Supplier<?> stays)
+            throws Exception {
+        try (RaftNode node =
+                RaftNode.start(NodeConfig.builder("hotel", id, MEMBERS).build(), hotel)) {
             node.closeAtExit();
             node.ready().join();
             System.out.println("ready");
             for (Scanner input = new Scanner(System.in); input.hasNextLine(); ) {
                 String line = input.nextLine();
                 try {
-                    Object result = line.equals("show") ? node.read(stays).join() : node.submit(hotel, parse.apply(line.split(" "))).join();
+                    Object result = line.equals("show")
+                            ? node.read(stays).join()
+                            : node.submit(hotel, parse.apply(line.split(" "))).join();
                     System.out.println(result);
                 } catch (RuntimeException failure) {
                     System.out.println(failure.getMessage());

@@ -53,9 +53,15 @@ class SecondReleaseTest {
         List<Integer> ports = FreePorts.find(3);
         JavaPrograms.compileExample("second-release", ports, directory);
         IDS.forEach(id -> start(id, "1", earlier));
-        List<URI> endpoints = ports.stream().map(port -> URI.create("http://localhost:" + port)).toList();
-        try (RaftClient client = RaftClient.builder().endpoints(endpoints).timeout(RunningProcess.LIMIT).build()) {
-            TypedClient<Command, Integer> hotel = client.typed(Codec.of(Command.class)::encode, Codec.of(Integer.class)::decode);
+        List<URI> endpoints = ports.stream()
+                .map(port -> URI.create("http://localhost:" + port))
+                .toList();
+        try (RaftClient client = RaftClient.builder()
+                .endpoints(endpoints)
+                .timeout(RunningProcess.LIMIT)
+                .build()) {
+            TypedClient<Command, Integer> hotel =
+                    client.typed(Codec.of(Command.class)::encode, Codec.of(Integer.class)::decode);
             bookings.set(hotel.submit(new Book("ann", 2)).join());
             CompletableFuture<Void> load = CompletableFuture.runAsync(() -> bookUntilRefused(hotel));
 
@@ -74,7 +80,8 @@ class SecondReleaseTest {
 
             members.get("C").kill();
             start("C", "1", earlier);
-            members.get("C").awaitLine("the halt", line -> line.contains("not session 0") || line.contains("unknown format 3"));
+            members.get("C")
+                    .awaitLine("the halt", line -> line.contains("not session 0") || line.contains("unknown format 3"));
             assertThat(hotel.submit(new Extend(1, 1)).join()).isEqualTo(1);
         }
         members.get("C").kill();
@@ -82,13 +89,16 @@ class SecondReleaseTest {
 
         for (RunningProcess member : members.values()) {
             member.type("show");
-            assertThat(member.awaitLine("the stays", line -> line.startsWith("[Stay"))).isEqualTo(migratedStays());
+            assertThat(member.awaitLine("the stays", line -> line.startsWith("[Stay")))
+                    .isEqualTo(migratedStays());
         }
     }
 
     private void bookUntilRefused(TypedClient<Command, Integer> hotel) {
         int number;
-        while ((number = hotel.submit(new Book("guest" + (bookings.get() + 1), 21)).join()) != REFUSED) {
+        while ((number = hotel.submit(new Book("guest" + (bookings.get() + 1), 21))
+                        .join())
+                != REFUSED) {
             assertThat(number).isEqualTo(bookings.incrementAndGet());
         }
     }
@@ -112,7 +122,13 @@ class SecondReleaseTest {
     private void start(String id, String release, Path library) {
         List<String> command = Jars.nodeJava(library);
         Path logging = JavaPrograms.EXAMPLES.resolve("second-release/src/main/resources/logback.xml");
-        command.addAll(List.of("-cp", library + File.pathSeparator + directory, "-Dlogback.configurationFile=" + logging, "hotel.Reception", id, release));
+        command.addAll(List.of(
+                "-cp",
+                library + File.pathSeparator + directory,
+                "-Dlogback.configurationFile=" + logging,
+                "hotel.Reception",
+                id,
+                release));
         members.put(id, RunningProcess.startWithInput(directory, command));
     }
 }
