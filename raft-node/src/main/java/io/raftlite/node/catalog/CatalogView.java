@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 public record CatalogView(
         String log, long index, boolean isComplete, Function<String, Optional<Group>> groups, Set<String> leftovers) {
 
-    /** @param configurationIndex -1 if it is unknown */
+    /** What the catalog lists of a group; its {@code configurationIndex} is -1 if it is unknown. */
     public record Group(String id, boolean hasNode, Set<String> voters, long configurationIndex) {}
 
     /** Returns the name of a log. Nobody founds a recovered cluster again, and its members may derive different log ids. */

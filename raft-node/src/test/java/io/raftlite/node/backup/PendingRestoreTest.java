@@ -18,7 +18,7 @@ class PendingRestoreTest {
     /** Many state machines read like this: the stream of a backup must end for them like any other. */
     @Test
     void a_reader_that_relies_on_available_gets_every_chunk(@TempDir Path directory) throws IOException {
-        PendingRestore restore = new PendingRestore(1, 3, directory);
+        PendingRestore restore = new PendingRestore(1, 3, 0, directory);
         restore.tryAppend(2, chunk(0, new byte[] {1, 2}));
         restore.tryAppend(3, chunk(2, new byte[0]));
         restore.tryAppend(4, chunk(2, new byte[] {3}));

@@ -69,7 +69,8 @@ public final class ProgramFiles implements ProgramStore {
             return Optional.empty();
         }
         try (Disk.File file = disk.open(name)) {
-            ByteBuffer bytes = file.read(0, file.sizeBytes());
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.sizeBytes()));
+            file.read(0, bytes.duplicate());
             int end = bytes.limit() - Integer.BYTES;
             if (end > 0 && bytes.get(0) == FORMAT && bytes.getInt(end) == checksum(bytes.array(), end)) {
                 return Optional.of(
