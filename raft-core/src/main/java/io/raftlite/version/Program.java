@@ -31,12 +31,11 @@ public record Program(Schema schema, int existing, int latest, boolean acceptsCh
             return Optional.of("this release of the program would misread the data: " + String.join("; ", misreadings)
                     + ". Keep the order and the types of components, and add new ones at the end");
         }
-        if (existing > 0
-                && before.existing() > 0
-                && existing != before.existing()
-                && store.lastRun().filter(RunRecord::hasRisen).isEmpty()) {
-            return Optional.of("the group has version " + before.existing()
-                    + " and has never risen, but this release of the program declares " + existing
+        if (existing > 0 && before.existing() > 0 && existing != before.existing()) {
+            String unnamed = store.lastRun().filter(RunRecord::hasRisen).isEmpty()
+                    ? "the group has version " + before.existing() + " and has never risen"
+                    : "logs and backups from before the first rise have version " + before.existing();
+            return Optional.of(unnamed + ", but this release of the program declares " + existing
                     + " as the version of existing data. Keep " + before.existing()
                     + " as the first number of its Versions");
         }

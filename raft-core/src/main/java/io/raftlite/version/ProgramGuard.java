@@ -222,7 +222,7 @@ public final class ProgramGuard implements ApplyObserver {
         run = current(hasRisen);
         if (before == null || before.hasRisen() != hasRisen) {
             // Otherwise a crash would forget the rise, or bring back results that were overruled.
-            store(hasRisen || program.acceptsChanges());
+            store(hasRisen || isRollback || program.acceptsChanges());
         }
     }
 

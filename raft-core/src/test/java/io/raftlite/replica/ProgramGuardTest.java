@@ -85,6 +85,23 @@ class ProgramGuardTest {
     }
 
     @Test
+    void results_of_a_faulty_release_do_not_return_when_its_rollback_is_killed() throws IOException {
+        ProgramGuard faulty = start("c", FRESH, 1);
+        faulty.applied(log(1).tail().get(0), EMPTY, ByteBuffer.allocate(1));
+        faulty.reached(1, false);
+        faulty.close();
+        ProgramGuard rollback = start("c", log(1), 1, 1);
+        rollback.applied(log(1).tail().get(0), EMPTY, EMPTY);
+        rollback.reached(1, false);
+
+        ProgramGuard corrected = start("c", log(1), 1);
+        corrected.applied(log(1).tail().get(0), EMPTY, EMPTY);
+
+        assertThat(rollback.difference()).isPresent();
+        assertThat(corrected.difference()).isEmpty();
+    }
+
+    @Test
     void snapshot_of_the_leader_ends_the_comparison_and_begins_the_next() throws IOException {
         run(FRESH);
         ProgramGuard guard = start("c", log(1), 1);
@@ -105,8 +122,12 @@ class ProgramGuardTest {
     }
 
     private ProgramGuard start(String cluster, RecoveredState log, long firstIndex) throws IOException {
+        return start(cluster, log, firstIndex, 2);
+    }
+
+    private ProgramGuard start(String cluster, RecoveredState log, long firstIndex, int latest) throws IOException {
         ProgramGuard.Start start =
-                ProgramGuard.Start.read(new Program(Schema.NONE, 1, 2, false), Optional.of(records), firstIndex);
+                ProgramGuard.Start.read(new Program(Schema.NONE, 1, latest, false), Optional.of(records), firstIndex);
         return new ProgramGuard(
                 start, RaftConfig.builder(SELF, cluster).incarnation(7).build(), log, false);
     }

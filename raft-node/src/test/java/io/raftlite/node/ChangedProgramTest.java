@@ -72,6 +72,42 @@ class ChangedProgramTest {
         }
     }
 
+    /** Counts in euros, and from version 2 on in cents. */
+    static final class Till extends TypedMachine<Long, Long, Long> {
+        private final Versions versions;
+        private long amount;
+
+        Till(int existing, int latest) {
+            this.versions = new Versions(existing, latest, false);
+        }
+
+        @Override
+        public Optional<Versions> declaredVersions() {
+            return Optional.of(versions);
+        }
+
+        @Override
+        protected Long apply(Long payment) {
+            amount += payment;
+            return amount;
+        }
+
+        @Override
+        protected void migrateTo(ApplyContext entry) {
+            amount *= entry.version() == 2 ? 100 : 1;
+        }
+
+        @Override
+        protected Long state() {
+            return amount;
+        }
+
+        @Override
+        protected void restore(Long state) {
+            amount = state;
+        }
+    }
+
     static final class Retyped extends TypedMachine<Long, Long, Double> {
         @Override
         protected Long apply(Long stay) {
@@ -172,6 +208,30 @@ class ChangedProgramTest {
     }
 
     @Test
+    void existing_version_stays_after_a_rise_because_older_backups_name_none(@TempDir Path backups) throws Exception {
+        Path inEuros = backups.resolve("till");
+        Till till = new Till(1, 2);
+        try (RaftNode node = RaftNode.start(config().build(), till)) {
+            node.submit(till, 7L).get(1, MINUTES);
+            node.backup(inEuros);
+            node.raiseVersion(2).get(1, MINUTES);
+            node.takeSnapshot().get(1, MINUTES);
+        }
+
+        assertThatThrownBy(() -> assertThat(restored(inEuros, new Till(2, 3))).isEqualTo(700))
+                .hasMessageContaining("Keep 1 as the first number");
+        assertThat(restored(inEuros, new Till(1, 3))).isEqualTo(700);
+        assertThat(book(config(), new Till(1, 3), 1)).isEqualTo(701);
+    }
+
+    private long restored(Path backup, Till till) throws Exception {
+        try (RaftNode node = RaftNode.start(config().build(), till)) {
+            node.restore(backup);
+            return node.submit(till, 0L).get(1, MINUTES);
+        }
+    }
+
+    @Test
     void new_group_with_a_first_index_rises_and_may_then_drop_its_old_version(@TempDir Path backups) throws Exception {
         Hotel hotel = new Hotel(1, 2, 99);
         try (RaftNode node = RaftNode.start(config().firstIndex(500).build(), hotel)) {
@@ -181,7 +241,7 @@ class ChangedProgramTest {
 
         assertThat(hotel.version).isEqualTo(2);
         Hotel later = new Hotel(2, 2, 99);
-        try (RaftNode node = RaftNode.start(config().build(), later)) {
+        try (RaftNode node = RaftNode.start(config().acceptChangedProgram(true).build(), later)) {
             assertThat(node.submit(later, 1L).get(1, MINUTES)).isEqualTo(2);
             node.backup(backups.resolve("hotel"));
             node.restore(backups.resolve("hotel"));

@@ -9,14 +9,18 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
+import io.raftlite.node.backup.Backup;
 import io.raftlite.ports.LocalNodes;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.typed.Codec;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Releases of one program, on nodes in this process. */
 class VersionRiseTest {
@@ -154,6 +159,21 @@ class VersionRiseTest {
             nodes.stop("C");
             assertThatThrownBy(() -> client.admin().raiseVersion(2)).hasMessageContaining("C does not respond");
         }
+    }
+
+    @Test
+    void restore_whose_rise_a_member_refuses_neither_jumps_nor_raises(@TempDir Path directory) throws Exception {
+        RaftNode leader = ready("A", SECOND);
+        ready("B", FIRST);
+        Path newer = directory.resolve("newer");
+        try (OutputStream out = Files.newOutputStream(newer)) {
+            new Backup("hotel", "id version=2 index=7000", to -> to.write(2)).writeTo(out);
+        }
+
+        assertThatThrownBy(() -> leader.restore(newer)).hasMessageContaining("B runs a release without versions");
+
+        assertThat(submit(leader, 1)).isEqualTo(1);
+        assertThat(leader.status().lastIndex()).isLessThan(7000);
     }
 
     @Test
