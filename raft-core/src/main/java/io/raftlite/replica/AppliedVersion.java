@@ -70,9 +70,11 @@ final class AppliedVersion {
             requireKnown(version);
         }
         risenTo = version;
-        // Only the snapshot with which a log begins has the initial configuration and no recovery.
-        hasCommands =
-                snapshot.configurationIndex() > 0 || snapshot.configuration().recoveries() > 0;
+        // The first snapshot of an empty log has no time, its index as its term, and the initial configuration.
+        hasCommands = snapshot.timeMillis() > 0
+                || snapshot.index() != snapshot.last().term()
+                || snapshot.configurationIndex() > 0
+                || snapshot.configuration().recoveries() > 0;
     }
 
     /** Takes the version of a state that no entry of this log has led to, such as that of a backup. */

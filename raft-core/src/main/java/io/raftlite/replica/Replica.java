@@ -19,6 +19,7 @@ import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.version.ApplyObserver;
+import io.raftlite.version.Schema;
 import io.raftlite.version.VersionEntry;
 import io.raftlite.version.VersionPoll;
 import java.io.InputStream;
@@ -632,6 +633,11 @@ public final class Replica {
         return version.declared()
                 .map(own -> new VersionStatus(
                         version.inForce(), own, version.risenTo() != VersionEntry.NONE, timers.neededVersion()));
+    }
+
+    /** For this library only: a schema has no version above the latest one, so from then on, no command is decoded for its version. */
+    public void useSchema(Schema ofMachine) {
+        calls.run(() -> versions.markTyped(!ofMachine.equals(Schema.NONE)));
     }
 
     /** For this library only: lets this server ask the members before a rise, so that a command can cause one. */

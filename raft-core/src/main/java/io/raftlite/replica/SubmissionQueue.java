@@ -89,7 +89,7 @@ final class SubmissionQueue {
         boolean canDecide = !(sender.origin() instanceof Origin.Keyed) || keys.knowsAllKeys();
         int version;
         try {
-            version = versions.isBehind() ? versionNeededBy(submission.command) : 0;
+            version = versions.checksCommands() ? versionNeededBy(submission.command) : 0;
         } catch (RuntimeException | Error invalid) {
             completions.fail(
                     submission.result, invalid instanceof RaftException refusal ? refusal : Applier.rejected(invalid));
@@ -108,6 +108,10 @@ final class SubmissionQueue {
 
     /** A rise cannot be undone, so a command that is invalid must not cause one. A passing refusal is left to {@link #propose}. */
     private int versionNeededBy(ByteBuffer command) {
+        if (command.remaining() > config.maxCommandBytes()) {
+            // The core refuses it.
+            return 0;
+        }
         int version = machine.versionNeededBy(command.slice().asReadOnlyBuffer());
         try {
             if (!versions.isInForce(version)) {

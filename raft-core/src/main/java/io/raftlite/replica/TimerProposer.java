@@ -84,7 +84,7 @@ final class TimerProposer {
             retryMillis = 0;
         }
         if (last.index() >= appendedIndex) {
-            int needed = next.isPresent() && versions.isBehind() ? missingVersion(next.get()) : 0;
+            int needed = next.isPresent() && versions.checksCommands() ? missingVersion(next.get()) : 0;
             if (needed != neededVersion) {
                 neededVersion = needed;
             }
@@ -167,7 +167,7 @@ final class TimerProposer {
         }
         try {
             machine.validate(due.command().asReadOnlyBuffer());
-            if (versions.isBehind()
+            if (versions.checksCommands()
                     && !versions.isInForce(machine.versionNeededBy(due.command().asReadOnlyBuffer()))) {
                 return;
             }

@@ -59,6 +59,7 @@ final class VersionGate {
 
     private @Nullable VersionPoll members;
     private boolean isNewGroup;
+    private boolean isTyped;
     private long polls;
 
     // The state of one leadership, which begins when an entry of its term is applied.
@@ -101,8 +102,17 @@ final class VersionGate {
         return requests.size();
     }
 
-    /** Returns whether a command of this program can be too new. If not, nobody need look at it. */
-    boolean isBehind() {
+    /** See {@link Replica#useSchema}. */
+    void markTyped(boolean hasSchema) {
+        isTyped = hasSchema;
+    }
+
+    /** Returns whether a command can be too new. If not, nobody need look at it. One on bytes may need more than its program declares. */
+    boolean checksCommands() {
+        return isTyped ? isBehind() : applied.declared().isPresent();
+    }
+
+    private boolean isBehind() {
         return applied.inForce() < declared.latest();
     }
 

@@ -155,6 +155,42 @@ class VersionGateTest {
     }
 
     @Test
+    void neither_a_command_nor_a_timer_above_the_latest_version_enters_the_log() {
+        TestReplica member = start(new Versioned(1, 1), true);
+
+        CompletableFuture<Applied> refused = member.submit("new");
+        member.run();
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("A knows only version 1");
+        submit(member, "arm");
+        member.advance(Duration.ofSeconds(1));
+
+        assertThat(member.commands()).containsExactly("arm@1");
+        assertThat(member.replica.versionStatus().orElseThrow().neededByTimer()).isEqualTo(2);
+    }
+
+    @Test
+    void a_command_that_is_too_large_causes_no_rise() {
+        TestReplica member = upgraded(true);
+
+        CompletableFuture<Applied> refused =
+                member.submit("x".repeat(TestReplica.config().build().maxCommandBytes() + 1));
+        member.run();
+
+        assertThat(polls).isEmpty();
+        assertThat(refused).isCompletedExceptionally();
+    }
+
+    @Test
+    void a_late_founder_does_not_take_the_snapshot_of_a_used_group_for_a_new_one() {
+        assertThat(upgraded(false).takeSnapshot()).isCompleted();
+        AppliedVersion ofFounder = new AppliedVersion(Optional.of(new Versions(1, 3)));
+
+        ofFounder.restored(storage.recover(MEMBERS).base(), 0);
+
+        assertThat(ofFounder.hasCommands()).isTrue();
+    }
+
+    @Test
     void an_invalid_command_causes_no_rise() {
         submit(upgraded(true), "bad");
 
