@@ -155,7 +155,8 @@ public interface StateMachine {
 
     /**
      * Returns the lowest version that knows a command. It enters the log only once the group has that version. Like {@link #validate}, it is
-     * called at any moment, must depend only on the command, and refuses it by an exception.
+     * called at any moment, must depend only on the command, and refuses it by an exception. It is not called once the latest version
+     * is in force, so {@code validate} must refuse the commands of later releases.
      */
     default int versionNeededBy(ByteBuffer command) {
         return 1;

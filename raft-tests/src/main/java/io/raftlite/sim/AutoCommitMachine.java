@@ -1,9 +1,11 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -33,10 +35,16 @@ final class AutoCommitMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+    public void migrate(ApplyContext entry) {
+        machine.migrate(entry);
+        commit(entry.index());
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
         // Copy the result, because the machine may reuse its buffer in the next call.
-        byte[] result = MachineHarness.bytes(machine.apply(index, timeMillis, command));
-        commit(index);
+        byte[] result = MachineHarness.bytes(machine.apply(entry, command));
+        commit(entry.index());
         return ByteBuffer.wrap(result);
     }
 
@@ -46,8 +54,23 @@ final class AutoCommitMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand();
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return machine.scheduledCommand(last);
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return machine.versionNeededBy(command);
+    }
+
+    @Override
+    public int commandVersion() {
+        return machine.commandVersion();
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -32,24 +34,51 @@ final class CheckedMachine implements StateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+    public void migrate(ApplyContext entry) {
+        server.requireWorkingMachine();
+        checker.migrated(server, appliedIndex, entry.index());
+        checkVersion(entry);
+        appliedIndex = entry.index();
+        inner.migrate(entry);
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        long index = entry.index();
         server.requireWorkingMachine();
         checker.applied(server, appliedIndex, index, command.duplicate());
+        checkVersion(entry);
         appliedIndex = index;
-        ByteBuffer result = inner.apply(index, timeMillis, command);
+        ByteBuffer result = inner.apply(entry, command);
         checker.returned(server, index, result.duplicate());
         return result;
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return inner.scheduledCommand();
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        checkVersion(last);
+        return inner.scheduledCommand(last);
     }
 
     @Override
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
         checker.queried(timeMillis);
         return inner.query(timeMillis, query);
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return inner.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return inner.versionNeededBy(command);
+    }
+
+    @Override
+    public int commandVersion() {
+        return inner.commandVersion();
     }
 
     @Override
@@ -85,6 +114,10 @@ final class CheckedMachine implements StateMachine {
         };
     }
 
+    private void checkVersion(ApplyContext entry) {
+        checker.version(server, entry, inner.declaredVersions());
+    }
+
     /** Releases the snapshots that the replica still had when its process ended. */
     void releaseSnapshots() {
         unreleased.forEach(Snapshot::release);
@@ -103,14 +136,20 @@ final class CheckedMachine implements StateMachine {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-        restore(0, snapshot);
+        throw new UnsupportedOperationException("a replica restores with an ApplyContext");
     }
 
     @Override
-    public void restore(long index, InputStream snapshot) throws IOException {
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        checkVersion(last);
         server.requireWorkingMachine();
+        checker.restored(server);
         appliedIndex = new DataInputStream(snapshot).readLong();
-        inner.restore(inner instanceof DurableState ? index : appliedIndex, snapshot);
+        inner.restore(
+                inner instanceof DurableState
+                        ? last
+                        : new ApplyContext(appliedIndex, last.timeMillis(), last.version()),
+                snapshot);
         checkState();
     }
 }

@@ -47,6 +47,11 @@ import java.util.function.Supplier;
 public final class ClusterSimulation {
     private static final long DEFAULT_SEEDS = 100;
     private static final int MAX_SERVERS = 5;
+    private static final List<Situation> OF_A_ROLLOUT = List.of(
+            Situation.RELEASE_ROLLED_BACK,
+            Situation.VERSION_RAISED,
+            Situation.HALT_AT_RISE,
+            Situation.IMAGE_BEFORE_RISE);
     private static final int EVENTS_ON_A_PAGE = 5_000;
 
     /**
@@ -58,7 +63,7 @@ public final class ClusterSimulation {
      * @param replayed how many of them got the stored result of an earlier attempt
      * @param served the number of completed queries
      * @param snapshots the number of snapshots written
-     * @param strikes how often each kind of fault was injected
+     * @param strikes how often each kind of fault was injected, and each step of a rollout was taken
      * @param timers the number of timers that have fired
      */
     public record Report(
@@ -121,10 +126,14 @@ public final class ClusterSimulation {
     }
 
     /**
-     * Runs the machine side by side with an earlier version of it, as during a rolling upgrade: each start of a server uses
-     * one of them, and gets the log and the snapshots of both. Give only commands that the earlier version knows, too.
-     * Invariants are for the later one. If only the later one is a {@link DurableStateMachine}, all servers begin with the
-     * earlier one, and move one by one, never back.
+     * Runs the machine side by side with an earlier release of it, as during a rolling upgrade: each gets the log and the snapshots of
+     * both, so a rule that has changed without a version gives a wrong result. Two typed machines must also have compatible records.
+     * Invariants are for the later release.
+     *
+     * <p>If the later one {@linkplain StateMachine#declaredVersions declares versions}, servers are upgraded and rolled back, the version
+     * rises, and a server gets an image of its disk from before the rise. Otherwise each start of a server uses either release; then give
+     * only commands that both know. If only the later one is a {@link DurableStateMachine}, all servers begin with the earlier one, and
+     * move one by one, never back.
      */
     public ClusterSimulation upgradedFrom(Supplier<? extends StateMachine> earlier) {
         this.earlier = Optional.of(earlier);
@@ -281,15 +290,28 @@ public final class ClusterSimulation {
         Nemesis nemesis = new Nemesis(world, plan, leases);
         TimerChecker timers = world.committedLog().checkTimers();
         IdlePeriods idle = new IdlePeriods(world, clients, timers, maxIdle, new Lots(plan.seed(), "log time"));
+        Optional<Rollout> rollout = world.machines()
+                .releases()
+                .map(releases -> new Rollout(world, releases, new Lots(plan.seed(), "rollout"), Rollout::request));
+        rollout.ifPresent(operator -> operator.begin(plan.storm()));
         idle.run(plan.storm());
+        rollout.ifPresent(Rollout::end);
         nemesis.end();
+        rollout.ifPresent(Rollout::complete);
         long before = clients.acknowledged();
         world.awaitUntil("a command is acknowledged after the faults", () -> clients.acknowledged() > before);
         clients.end();
         world.run(Duration.ofSeconds(1));
         idle.fireRemainingTimers();
         world.awaitCalm();
+        rollout.ifPresent(Rollout::bootOldImage);
         clients.verify(world.machines().resources().standalone(factory.get()), world.committedLog());
+        SortedMap<String, Long> strikes = new TreeMap<>(plan.faultCounts());
+        world.coverage().counts().forEach((situation, count) -> {
+            if (OF_A_ROLLOUT.contains(situation)) {
+                strikes.put(situation.name(), count);
+            }
+        });
         return new Report(
                 1,
                 world.events(),
@@ -297,7 +319,7 @@ public final class ClusterSimulation {
                 clients.replayed(),
                 clients.served(),
                 world.snapshots(),
-                plan.faultCounts(),
+                strikes,
                 timers.fired());
     }
 

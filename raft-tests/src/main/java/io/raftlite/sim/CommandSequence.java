@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.MachineHarness.Step;
@@ -26,17 +27,22 @@ final class CommandSequence {
     private final double idleShare;
     private final List<Step> steps;
     private final List<CommandResult> results = new ArrayList<>();
+    private final int latest;
+    private final double riseShare;
     private long index;
     private long timeMillis;
 
     /** @param steps receives each command before it is applied, so that a failure can show it */
     CommandSequence(StateMachine model, Duration maxIdle, Lots random, List<Step> steps) {
+        var unused = ReleaseChecks.schemaOf(model);
         this.machine = new MachineHarness(model, false);
         this.timers = new TimerChecker(model);
         this.maxIdle = maxIdle;
         this.random = random;
         this.idleShare = random.oneOf(List.of(0.05, 0.2, 0.5));
         this.steps = steps;
+        this.latest = VersionModel.knownTo(model).latest();
+        this.riseShare = isBehind() ? random.oneOf(List.of(0.02, 0.1, 0.3, 1.0)) : 0;
     }
 
     List<CommandResult> results() {
@@ -53,8 +59,14 @@ final class CommandSequence {
         timeMillis += entries * MILLIS_PER_ENTRY;
     }
 
-    /** Appends the command of a client, perhaps after an idle period. */
+    /** Appends the command of a client, perhaps after a rise or an idle period. One that is still too new is left out. */
     void append(byte[] command) {
+        while (isBehind() && random.happens(riseShare)) {
+            rise();
+        }
+        if (!machine.isInForce(command)) {
+            return;
+        }
         if (random.happens(idleShare)) {
             idle();
         }
@@ -67,10 +79,21 @@ final class CommandSequence {
         overtaken.ifPresent(this::fire);
     }
 
-    /** Ends the log with an idle period. */
+    /** Ends the log with the remaining rises and an idle period. */
     void finish() {
+        while (isBehind()) {
+            rise();
+        }
         idle();
         fireDueTimers();
+    }
+
+    private boolean isBehind() {
+        return machine.last().version() < latest;
+    }
+
+    private void rise() {
+        apply(Optional.empty(), machine.last().version() + 1);
     }
 
     private void idle() {
@@ -93,12 +116,16 @@ final class CommandSequence {
     }
 
     private byte[] apply(byte[] command) {
+        return apply(Optional.of(command), machine.last().version());
+    }
+
+    private byte[] apply(Optional<byte[]> command, int version) {
         index = Math.max(
                 index, steps.isEmpty() ? 1 : steps.get(steps.size() - 1).index() + 1);
-        Step step = new Step(index, timeMillis, command, machine);
+        Step step = new Step(new ApplyContext(index, timeMillis, version), command, machine);
         steps.add(step);
         byte[] result = machine.apply(step);
-        timers.applied(index, timeMillis, ByteBuffer.wrap(command));
+        timers.applied(machine.last(), command.map(ByteBuffer::wrap));
         return result;
     }
 }

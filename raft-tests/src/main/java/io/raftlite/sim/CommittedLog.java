@@ -4,6 +4,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class CommittedLog {
 
     private final TreeMap<Long, Configuration> configurations = new TreeMap<>();
     private final SessionModel sessions = new SessionModel();
+    private final VersionModel versions;
     private final StateMachine machine;
     private final boolean snapshotsMayDiffer;
     private final int firstState;
@@ -42,6 +44,7 @@ final class CommittedLog {
     CommittedLog(Configuration bootstrap, StateMachine machine, boolean snapshotsMayDiffer) {
         configurations.put(0L, bootstrap);
         this.machine = machine;
+        this.versions = new VersionModel(machine);
         this.snapshotsMayDiffer = snapshotsMayDiffer;
         this.firstState = state(machine);
     }
@@ -93,12 +96,17 @@ final class CommittedLog {
             configurations.put(entry.index(), Configuration.decode(entry.payload()));
         }
         Optional<ByteBuffer> command = sessions.next(entry);
-        Optional<ByteBuffer> result =
-                command.map(bytes -> copy(machine.apply(entry.index(), entry.timeMillis(), bytes.duplicate())));
-        int state = command.isPresent() ? state(machine) : stateAt(entry.index() - 1);
+        boolean rises = versions.next(entry);
+        ApplyContext context = versions.contextOf(entry);
+        if (rises) {
+            new MachineHarness(machine, false).migrate(context);
+        }
+        Optional<ByteBuffer> result = command.map(bytes -> apply(context, bytes));
+        boolean changes = rises || command.isPresent();
+        int state = changes ? state(machine) : stateAt(entry.index() - 1);
         committed.put(entry.index(), new Committed(entry, observedTerm, command, result, state));
-        if (command.isPresent() && timers.isPresent()) {
-            timers.get().applied(entry.index(), entry.timeMillis(), command.get());
+        if (changes && timers.isPresent()) {
+            timers.get().applied(context, command);
         }
         if (announcesJump(entry)) {
             EntryId target = new EntryId(entry.payload().getLong(2 * Long.BYTES), entry.term());
@@ -106,6 +114,19 @@ final class CommittedLog {
             committed.put(
                     target.index(), new Committed(end, NEVER_OBSERVED, Optional.empty(), Optional.empty(), state));
         }
+    }
+
+    private ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        SafetyChecker.require(
+                machine.declaredVersions().isEmpty()
+                        || machine.versionNeededBy(command.asReadOnlyBuffer()) <= entry.version(),
+                () -> "no command is above the version in force: " + MachineInvariants.format(machine, command)
+                        + " is committed at index " + entry.index() + " of version " + entry.version());
+        return copy(machine.apply(entry, command.duplicate()));
+    }
+
+    VersionModel versions() {
+        return versions;
     }
 
     /** Returns whether an entry announces a jump of the log, or repeats that. */

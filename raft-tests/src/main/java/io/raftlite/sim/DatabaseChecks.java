@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -232,9 +233,11 @@ final class DatabaseChecks {
 
         String rule = "a stream has the state of the last commit before it, without the records";
         DatabaseHarness peer = open();
-        long index = commands == 0 ? 0 : steps.get(commands - 1).index();
+        ApplyContext last = new MachineHarness(peer.machine(), false)
+                .after(steps.subList(0, commands))
+                .last();
         MachineCalls.run("restore, from a stream that gives a few bytes at a time,", () -> peer.machine()
-                .restore(index, MachineHarness.trickle(out.toByteArray(), TRICKLE_BYTES)));
+                .restore(last, MachineHarness.trickle(out.toByteArray(), TRICKLE_BYTES)));
         peer.continueFrom(new Commit(commands, new TreeMap<>()));
         peer.commit();
         requireCommit(peer, peer.lastCommit(), rule);
@@ -281,6 +284,7 @@ final class DatabaseChecks {
 
     private void requireTimer(DatabaseHarness database, Commit commit, String rule) {
         new MachineHarness(database.machine(), false)
+                .after(steps.subList(0, commit.commands()))
                 .requireTimer(
                         timers.get(commit.commands()),
                         rule + ": this database and one that has only applied the commands differ in ");

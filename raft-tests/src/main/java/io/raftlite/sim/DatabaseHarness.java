@@ -151,7 +151,9 @@ final class DatabaseHarness {
         records.put(key, ByteBuffer.wrap(record));
         commits.add(new Commit(applied, records));
         // A leader asks now, which may leave a read transaction open for the next call.
-        var unused = new MachineHarness(machine, false).timer();
+        var unused = new MachineHarness(machine, false)
+                .after(steps.subList(0, applied))
+                .timer();
     }
 
     void sync() {

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DatabaseStore;
 import io.raftlite.replica.DurableState;
 import io.raftlite.replica.DurableStateMachine;
@@ -204,10 +205,23 @@ final class DatabaseProcess implements DatabaseStore {
         }
 
         @Override
-        public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
+        public void migrate(ApplyContext entry) {
             mayCrash();
             isInBatch = true;
-            return super.apply(index, timeMillis, command);
+            super.migrate(entry);
+        }
+
+        @Override
+        public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+            mayCrash();
+            isInBatch = true;
+            return super.apply(entry, command);
+        }
+
+        @Override
+        public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+            mayCrash();
+            super.restore(last, snapshot);
         }
 
         @Override

@@ -9,16 +9,21 @@ import io.raftlite.driver.MemberStorage;
 import io.raftlite.driver.SnapshotStream;
 import io.raftlite.replica.MemoryStorage;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.version.ProgramRecord;
+import io.raftlite.version.ProgramStore;
+import io.raftlite.version.RunRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** The data of a member of a {@link DriverCluster}, on a {@link SimStorage}. It outlives the processes of its member. */
-final class DriverDisk implements MemberStorage {
+final class DriverDisk implements MemberStorage, ProgramStore {
     private final String cluster;
     private final long incarnation;
     private final Configuration initial;
     private final SimStorage storage;
+    private Optional<ProgramRecord> program = Optional.empty();
+    private Optional<RunRecord> lastRun = Optional.empty();
     private RecoveredState recovered;
     private boolean isWiped;
     private Optional<String> condemned = Optional.empty();
@@ -108,6 +113,31 @@ final class DriverDisk implements MemberStorage {
                 .receiveNow(
                         snapshot,
                         MachineHarness.bytes(buffer.content(snapshot.last()).orElseThrow()));
+    }
+
+    @Override
+    public Optional<ProgramStore> programStore() {
+        return Optional.of(this);
+    }
+
+    @Override
+    public Optional<ProgramRecord> program() {
+        return program;
+    }
+
+    @Override
+    public Optional<RunRecord> lastRun() {
+        return lastRun;
+    }
+
+    @Override
+    public void store(ProgramRecord record) {
+        program = Optional.of(record);
+    }
+
+    @Override
+    public void store(RunRecord run) {
+        lastRun = Optional.of(run);
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,8 +27,23 @@ abstract class ForwardingDatabase implements DurableStateMachine {
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand();
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return machine.scheduledCommand(last);
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return machine.versionNeededBy(command);
+    }
+
+    @Override
+    public int commandVersion() {
+        return machine.commandVersion();
     }
 
     @Override
@@ -35,8 +52,13 @@ abstract class ForwardingDatabase implements DurableStateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        return machine.apply(index, timeMillis, command);
+    public void migrate(ApplyContext entry) {
+        machine.migrate(entry);
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        return machine.apply(entry, command);
     }
 
     @Override
@@ -67,6 +89,11 @@ abstract class ForwardingDatabase implements DurableStateMachine {
     @Override
     public Snapshot snapshot() {
         return machine.snapshot();
+    }
+
+    @Override
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        machine.restore(last, snapshot);
     }
 
     @Override

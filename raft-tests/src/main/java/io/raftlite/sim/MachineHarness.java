@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,37 +20,45 @@ import java.util.function.Supplier;
  * Drives a state machine under test with byte arrays, and turns each breach of its contract into a readable violation.
  */
 final class MachineHarness {
-    /** A command, its index and its log time. */
+    /** A command or a rise of the version, with its position in the log. */
     static final class Step {
-        private final long index;
-        private final long timeMillis;
-        private final byte[] command;
+        private final ApplyContext entry;
+        private final Optional<byte[]> command;
         private final MachineHarness machine;
 
-        /** @param machine formats the command for error messages */
-        Step(long index, long timeMillis, byte[] command, MachineHarness machine) {
-            this.index = index;
-            this.timeMillis = timeMillis;
+        /**
+         * @param command empty for a rise
+         * @param machine formats the command for error messages
+         */
+        Step(ApplyContext entry, Optional<byte[]> command, MachineHarness machine) {
+            this.entry = entry;
             this.command = command;
             this.machine = machine;
         }
 
         long index() {
-            return index;
+            return entry.index();
+        }
+
+        boolean isRise() {
+            return command.isEmpty();
         }
 
         byte[] command() {
-            return command.clone();
+            return command.orElseThrow().clone();
         }
 
         /** Returns the next entry, at this time or a later one. */
         Step then(long earliestMillis, byte[] next) {
-            return new Step(index + 1, Math.max(timeMillis, earliestMillis), next, machine);
+            long timeMillis = Math.max(entry.timeMillis(), earliestMillis);
+            return new Step(new ApplyContext(index() + 1, timeMillis, entry.version()), Optional.of(next), machine);
         }
 
         @Override
         public String toString() {
-            return "index " + index + ": " + machine.describe(command) + " at " + timeMillis + " ms";
+            return "index " + index() + ": "
+                    + (isRise() ? "the rise to version " + entry.version() : machine.describe(command())) + " at "
+                    + entry.timeMillis() + " ms";
         }
     }
 
@@ -58,11 +67,59 @@ final class MachineHarness {
 
     private final StateMachine machine;
     private final boolean overwritesCommands;
+    private ApplyContext last;
 
     /** @param overwritesCommands whether the buffer of a command is overwritten as soon as the command has been applied */
     MachineHarness(StateMachine machine, boolean overwritesCommands) {
         this.machine = machine;
         this.overwritesCommands = overwritesCommands;
+        this.last = start();
+    }
+
+    private ApplyContext start() {
+        return new ApplyContext(0, 0, VersionModel.knownTo(machine).existing());
+    }
+
+    /** Declares that the machine has the state after these steps, or is about to restore it. */
+    MachineHarness after(List<Step> steps) {
+        return at(steps.isEmpty() ? start() : steps.get(steps.size() - 1).entry);
+    }
+
+    /** Declares that the machine has the state after this entry. */
+    MachineHarness at(ApplyContext entry) {
+        last = entry;
+        return this;
+    }
+
+    ApplyContext last() {
+        return last;
+    }
+
+    /** Returns the version that a command needs; {@link Integer#MAX_VALUE} if the machine refuses it. */
+    int versionNeededBy(byte[] command) {
+        try {
+            return machine.declaredVersions().isEmpty() ? 1 : machine.versionNeededBy(readOnly(command.clone()));
+        } catch (RuntimeException refusal) {
+            return Integer.MAX_VALUE;
+        }
+    }
+
+    /** Returns whether the version of the machine's state knows a command. */
+    boolean isInForce(byte[] command) {
+        return versionNeededBy(command) <= last.version();
+    }
+
+    void migrate(ApplyContext entry) {
+        try {
+            machine.migrate(entry);
+        } catch (SimulationException broken) {
+            throw broken;
+        } catch (RuntimeException failure) {
+            throw new SimulationException(
+                    "migrate throws nothing, for every member would halt: it throws " + failure
+                            + " at the rise to version " + entry.version(),
+                    failure);
+        }
     }
 
     /** Returns whether the machine accepts a command. */
@@ -81,18 +138,21 @@ final class MachineHarness {
     }
 
     byte[] apply(Step step) {
-        byte[] command = step.command.clone();
+        last = step.entry;
+        if (step.isRise()) {
+            migrate(last);
+            return new byte[0];
+        }
+        byte[] command = step.command();
         ByteBuffer result;
         try {
-            result = Objects.requireNonNull(
-                    machine.apply(new ApplyContext(step.index, step.timeMillis, 1), readOnly(command)),
-                    "no answer, not even an empty one");
+            result = Objects.requireNonNull(machine.apply(last, readOnly(command)), "no answer, not even an empty one");
         } catch (SimulationException broken) {
             throw broken;
         } catch (RuntimeException failure) {
             throw new SimulationException(
                     "apply throws nothing at a command that validate lets through, for the node would halt: it throws "
-                            + failure + " at " + describe(step.command),
+                            + failure + " at " + describe(step.command()),
                     failure);
         }
         byte[] copy = bytes(result);
@@ -101,7 +161,7 @@ final class MachineHarness {
             SafetyChecker.require(
                     Arrays.equals(bytes(result), copy),
                     "apply does not answer with the buffer of the command, which is valid during the call only: it does"
-                            + " at " + describe(step.command));
+                            + " at " + describe(step.command()));
         }
         return copy;
     }
@@ -118,7 +178,7 @@ final class MachineHarness {
     /** Returns a copy of the machine's timer. */
     Optional<ScheduledCommand<ByteBuffer>> timer() {
         try {
-            return Objects.requireNonNull(machine.scheduledCommand(), "the result is null")
+            return Objects.requireNonNull(machine.scheduledCommand(last), "the result is null")
                     .map(timer ->
                             new ScheduledCommand<>(timer.deadlineMillis(), ByteBuffer.wrap(bytes(timer.command()))));
         } catch (RuntimeException failure) {
@@ -154,7 +214,11 @@ final class MachineHarness {
     }
 
     void restore(byte[] snapshot, int max) throws IOException {
-        machine.restore(trickle(snapshot, max));
+        if (machine.declaredVersions().isPresent()) {
+            machine.restore(last, trickle(snapshot, max));
+        } else {
+            machine.restore(trickle(snapshot, max));
+        }
     }
 
     /** Returns a stream that gives at most {@code max} bytes at a time. */

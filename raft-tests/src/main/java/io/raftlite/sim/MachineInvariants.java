@@ -5,6 +5,7 @@ import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -71,7 +72,7 @@ final class MachineInvariants {
         return inner instanceof CheckedDatabase database ? database.checked : inner;
     }
 
-    private static Optional<TypedMachine<?, ?, ?>> typed(StateMachine machine) {
+    static Optional<TypedMachine<?, ?, ?>> typed(StateMachine machine) {
         StateMachine inner = unwrap(machine) instanceof Checked checked ? checked.machine : machine;
         return inner instanceof TypedMachine<?, ?, ?> typed ? Optional.of(typed) : Optional.empty();
     }
@@ -150,27 +151,37 @@ final class MachineInvariants {
         }
 
         @Override
-        public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-            return checked.apply(index, timeMillis, command);
+        public void migrate(ApplyContext entry) {
+            checked.migrate(entry);
+        }
+
+        @Override
+        public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+            return checked.apply(entry, command);
         }
     }
 
     private record Checked(StateMachine machine, MachineInvariants invariants) implements StateMachine, AutoCloseable {
         @Override
-        public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-            return apply(new ApplyContext(index, timeMillis, 1), command);
+        public void migrate(ApplyContext entry) {
+            machine.migrate(entry);
+            requireInvariants(() -> "the migration to version " + entry.version());
         }
 
         @Override
         public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
             ByteBuffer shown = command.duplicate();
             ByteBuffer result = machine.apply(entry, command);
+            requireInvariants(() -> format(this, shown));
+            return result;
+        }
+
+        private void requireInvariants(Supplier<String> step) {
             for (Invariant invariant : invariants.invariants) {
                 SafetyChecker.require(
                         invariant.holds.test(machine),
-                        () -> "the invariant '" + invariant.name + "' does not hold after " + format(this, shown));
+                        () -> "the invariant '" + invariant.name + "' does not hold after " + step.get());
             }
-            return result;
         }
 
         @Override
@@ -179,8 +190,23 @@ final class MachineInvariants {
         }
 
         @Override
-        public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-            return machine.scheduledCommand();
+        public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+            return machine.scheduledCommand(last);
+        }
+
+        @Override
+        public Optional<Versions> declaredVersions() {
+            return machine.declaredVersions();
+        }
+
+        @Override
+        public int versionNeededBy(ByteBuffer command) {
+            return machine.versionNeededBy(command);
+        }
+
+        @Override
+        public int commandVersion() {
+            return machine.commandVersion();
         }
 
         @Override
@@ -196,6 +222,11 @@ final class MachineInvariants {
         @Override
         public void restore(InputStream snapshot) throws IOException {
             machine.restore(snapshot);
+        }
+
+        @Override
+        public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+            machine.restore(last, snapshot);
         }
 
         @Override

@@ -23,9 +23,12 @@ final class MachineWorkload {
     private static final List<Consistency> CONSISTENCIES =
             List.of(Consistency.LINEARIZABLE, Consistency.LINEARIZABLE, Consistency.LEASE, Consistency.STALE);
 
+    private static final int MAX_DRAWS = 100;
+
     /** A query in flight, with the highest known index and the number of executed queries when it began. */
     private record Read(ByteBuffer query, long known, int earlierQueries) {}
 
+    private final Simulation world;
     private final Generator commands;
     private final Optional<Generator> queries;
     private final List<ClientDriver> drivers = new ArrayList<>();
@@ -39,6 +42,7 @@ final class MachineWorkload {
     private RequestRate rate = RequestRate.BUSY;
 
     MachineWorkload(Simulation world, Lots random, Generator commands, Optional<Generator> queries) {
+        this.world = world;
         this.commands = commands;
         this.queries = queries;
         this.queryTimes = world.checker().queryTimes();
@@ -64,9 +68,27 @@ final class MachineWorkload {
             Read read = new Read(query, floor, queryTimes.size());
             driver.read(query, consistency, 0, (applied, outcome) -> read(read, applied, outcome));
         } else {
-            ByteBuffer command = commands.next(random, results);
+            ByteBuffer command = draw(random);
             driver.write(command, (applied, outcome) -> written(command, known, applied, outcome));
         }
+    }
+
+    /** Prefers commands of the version in force, so that there is old data before the first new command raises it. */
+    private ByteBuffer draw(Lots random) {
+        ByteBuffer command = commands.next(random, results);
+        Optional<Releases> releases = world.machines().releases();
+        for (int draws = 0; releases.isPresent() && draws < MAX_DRAWS && isTooNew(command); draws++) {
+            if (random.happens(0.1) && !releases.get().passesEarlier(command)) {
+                break;
+            }
+            command = commands.next(random, results);
+        }
+        return command;
+    }
+
+    private boolean isTooNew(ByteBuffer command) {
+        return new MachineHarness(world.machines().model(), false).versionNeededBy(MachineHarness.bytes(command))
+                > world.committedLog().versions().inForce();
     }
 
     private void written(ByteBuffer command, long known, @Nullable Applied applied, Outcome outcome) {

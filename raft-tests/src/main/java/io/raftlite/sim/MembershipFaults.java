@@ -204,6 +204,15 @@ final class MembershipFaults {
         fault.in(random.between(0, random.oneOf(List.of(300, 2_000)) * MILLI), () -> restoreImage(server, 20));
     }
 
+    /** Starts a server on the image that it has, if all guarantees hold then, and returns whether it did. */
+    boolean tryRestoreImage(SimServer server) {
+        boolean isSafe = hasHarmlessImage(server) && mayForget(server);
+        if (isSafe) {
+            restoreImage(server, 0);
+        }
+        return isSafe;
+    }
+
     private void restoreImage(SimServer server, int tries) {
         if (!hasHarmlessImage(server)) {
             server.takeImage();
@@ -223,6 +232,9 @@ final class MembershipFaults {
         world.othersThan(server.id()).forEach(peer -> world.network().reset(server.id(), peer));
         server.restoreImage();
         server.storage().faults(world.faults());
+        if (world.committedLog().versions().risesAfter(server.storage().last().index())) {
+            world.coverage().count(Situation.IMAGE_BEFORE_RISE);
+        }
         if (server.storage().durableConfigurationIndex() < world.configurationIndex()) {
             world.coverage().count(Situation.OLD_CONFIGURATION_RESTORED);
         }

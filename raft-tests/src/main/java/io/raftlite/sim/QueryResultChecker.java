@@ -1,13 +1,12 @@
 package io.raftlite.sim;
 
-import io.raftlite.Entry;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -36,7 +35,7 @@ final class QueryResultChecker {
         indexes.addAll(committedLog.between(0, Long.MAX_VALUE));
         for (long index : indexes) {
             if (index > 0) {
-                apply(machine, committedLog.entry(index), committedLog.command(index));
+                apply(machine, committedLog, index);
             }
             for (Seen one : seen.getOrDefault(index, List.of())) {
                 ByteBuffer result = repeat(machine, one);
@@ -62,9 +61,13 @@ final class QueryResultChecker {
         return result;
     }
 
-    private static void apply(StateMachine machine, Entry entry, Optional<ByteBuffer> command) {
-        command.ifPresent(bytes -> {
-            var unused = machine.apply(entry.index(), entry.timeMillis(), bytes.duplicate());
+    private static void apply(StateMachine machine, CommittedLog log, long index) {
+        ApplyContext entry = log.versions().contextOf(log.entry(index));
+        if (log.versions().risesAt(index)) {
+            machine.migrate(entry);
+        }
+        log.command(index).ifPresent(bytes -> {
+            var unused = machine.apply(entry, bytes.duplicate());
         });
     }
 

@@ -6,12 +6,14 @@ import static io.raftlite.sim.SimAdmission.Mode.PER_STREAM;
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -136,14 +138,7 @@ public final class RandomRun {
         int size = SIZES[(int) random.between(0, SIZES.length - 1L)];
         Simulation.Builder builder =
                 cluster(plan.seed(), size, leases, quiesces).admission(mode);
-        if (plan.isDurable()) {
-            MemoryDirectories directories = new MemoryDirectories();
-            Lots machines = new Lots(plan.seed(), "machines");
-            builder.directories(directories).machine(() -> database.apply(directories, machines.happens(0.6)));
-            if (machines.happens(0.25)) {
-                builder.upgradedFrom(Registers::new);
-            }
-        }
+        boolean hasVersions = chooseMachines(builder, plan, database);
         Simulation world = options.apply(builder).build();
         boolean losesMajority = hasAdmission && admission.happens(0.4);
         OutdatedChecker outdated = new OutdatedChecker(world);
@@ -160,6 +155,11 @@ public final class RandomRun {
                 Simulation fresh = cluster(plan.seed(), size, leases, quiesces)
                         .admission(mode)
                         .otherDisks()
+                        .machine(
+                                hasVersions
+                                        ? () -> VersionedRegisters.of(
+                                                new Registers(), new Versions(1, VersionedRegisters.LATEST, false))
+                                        : Registers::new)
                         .build();
                 new MajorityLossPhase(world, fresh, admission).run();
             }
@@ -167,7 +167,47 @@ public final class RandomRun {
         });
     }
 
+    /** Returns whether the machines have versions. */
+    private static boolean chooseMachines(
+            Simulation.Builder builder,
+            RunPlan plan,
+            BiFunction<MemoryDirectories, Boolean, DurableRegisters> database) {
+        MemoryDirectories directories = new MemoryDirectories();
+        Lots machines = new Lots(plan.seed(), "machines");
+        Supplier<StateMachine> plain =
+                plan.isDurable() ? () -> database.apply(directories, machines.happens(0.6)) : Registers::new;
+        builder.directories(directories).machine(plain);
+        Lots releases = new Lots(plan.seed(), "releases");
+        boolean hasVersions = releases.happens(0.2);
+        if (hasVersions) {
+            builder.machine(() -> VersionedRegisters.of(plain.get(), new Versions(1, VersionedRegisters.LATEST)))
+                    .upgradedFrom(
+                            releases.happens(0.7)
+                                    ? plain
+                                    : () -> VersionedRegisters.of(plain.get(), new Versions(1, 2)));
+        }
+        if (plan.isDurable() && machines.happens(0.25)) {
+            builder.upgradedFrom(Registers::new);
+        }
+        return hasVersions;
+    }
+
+    private static Rollout beginRollout(Simulation world, Releases releases, long seed) {
+        Lots random = new Lots(seed, "rollout");
+        if (random.happens(0.25)) {
+            releases.askNobody();
+        }
+        RiseChecker rises = new RiseChecker(world, releases, random);
+        world.observers().add(rises);
+        Rollout rollout = new Rollout(world, releases, random, rises::request);
+        // The length of the storm is no input, so that a shrunk plan has the same steps.
+        rollout.begin(Duration.ofMillis(random.between(1_000, 3_000)));
+        return rollout;
+    }
+
     private static RegisterWorkload run(Simulation world, RunPlan plan, Lots random, boolean leases, boolean quiesces) {
+        Optional<Rollout> rollout =
+                world.machines().releases().map(releases -> beginRollout(world, releases, plan.seed()));
         start(world, random);
         RegisterWorkload clients = new RegisterWorkload(world, plan.seed(), plan.clients());
         if (quiesces) {
@@ -177,15 +217,19 @@ public final class RandomRun {
         world.run(plan.storm(), MAX_FAULT_PHASE_EVENTS);
         world.eventQueue().limit(MAX_EVENTS);
         Lots stalls = new Lots(plan.seed(), "stalls");
-        recover(world, nemesis, clients, stalls.happens(0.1) ? new StallPhase(world, clients, stalls)::run : () -> {});
+        rollout.ifPresent(Rollout::end);
+        recover(world, nemesis, clients, () -> {
+            rollout.ifPresent(Rollout::complete);
+            if (stalls.happens(0.1)) {
+                new StallPhase(world, clients, stalls).run();
+            }
+        });
         if (quiesces) {
             new QuiescencePhase(world, new Lots(plan.seed(), "night")).run();
             world.awaitCalm();
         }
         StateMachine last = world.awaitLeader().machine();
-        clients.verify(
-                last instanceof DurableRegisters durable ? durable.registers() : (Registers) last,
-                world.committedLog());
+        clients.verify(VersionedRegisters.registersOf(last), world.committedLog());
         return clients;
     }
 

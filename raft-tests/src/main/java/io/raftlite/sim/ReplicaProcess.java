@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  * network.
  */
 final class ReplicaProcess implements SimProcess {
+    private static final String OF_EARLIER =
+            " (this server runs the earlier release; the later one may change a rule, a command or the state only from a new version on)";
+
     private final Simulation world;
     private final SimServer server;
     private final StateMachine machine;
@@ -42,7 +45,7 @@ final class ReplicaProcess implements SimProcess {
         this.world = world;
         this.server = server;
         this.fetcher = fetcher;
-        this.machine = world.machines().create(server.id());
+        this.machine = world.machines().create(server, world.committedLog().versions());
         this.openMachine = world.machines().resources().addMachine(machine);
         this.database = machine instanceof DurableStateMachine durable
                 ? Optional.of(
@@ -66,6 +69,7 @@ final class ReplicaProcess implements SimProcess {
                         this::enqueue, this::later, task -> world.eventQueue().in(0, task)),
                 new Replica.Options(LogLimit.NONE, state));
         server.storage().outdated().ifPresent(replica::markOutdated);
+        world.machines().releases().ifPresent(releases -> releases.prepare(world, config, replica));
     }
 
     @Override
@@ -212,10 +216,29 @@ final class ReplicaProcess implements SimProcess {
         world.observers().publish(one -> one.onStep(server, kind, replica::status));
     }
 
+    /** Returns whether the replica has halted because of a rise that its program does not know, and says so to the operator. */
+    private boolean isTooOld(Throwable cause) {
+        return world.committedLog().versions().firstUnknownTo(machine.declaredVersions()) != Long.MAX_VALUE
+                && String.valueOf(cause.getMessage()).contains("its data is intact");
+    }
+
     private void halt(Throwable cause) {
+        if (isTooOld(cause)) {
+            world.coverage().count(Situation.HALT_AT_RISE);
+            server.end(this);
+            var unused = world.machines().migrate(server.id());
+            world.eventQueue().in(0, () -> {
+                if (!server.isRunning()) {
+                    server.start();
+                }
+            });
+            return;
+        }
+        boolean isEarlier =
+                MachineInvariants.isUnderTest(world.machines().model()) && !MachineInvariants.isUnderTest(machine);
         SafetyChecker.require(
                 server.storage().isFailed() || server.isMachineBroken(),
-                server.id() + " halted: " + cause.getMessage());
+                server.id() + " halted: " + cause.getMessage() + (isEarlier ? OF_EARLIER : ""));
         server.end(this);
     }
 

@@ -10,12 +10,17 @@ import io.raftlite.Ready;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.Status;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,7 @@ final class SafetyChecker implements Observer {
     private final Map<NodeId, Long> served = new HashMap<>();
     private final Map<NodeId, Long> lastWriteNanos = new HashMap<>();
     private final List<Long> queryTimes = new ArrayList<>();
+    private final Set<NodeId> restored = new HashSet<>();
     private final PromiseLedger promises;
     private final DiskChecker disks = new DiskChecker();
     private boolean isRetired;
@@ -323,6 +329,27 @@ final class SafetyChecker implements Observer {
         if (isRetired) {
             return;
         }
+        requireNext(server, before, index);
+        require(
+                committedLog.command(index).isPresent(),
+                () -> server.id() + " applied the command at index " + index
+                        + ", which was applied before or never may be");
+        require(
+                committedLog.command(index).get().equals(command),
+                () -> server.id() + " applied another command at index " + index + " than was committed");
+    }
+
+    /** Checks that every server migrates at each rise, once, and nowhere else. */
+    void migrated(CheckedServer server, long before, long index) {
+        if (!isRetired) {
+            requireNext(server, before, index);
+            require(
+                    committedLog.versions().risesAt(index),
+                    () -> server.id() + " migrated at index " + index + ", where no version begins");
+        }
+    }
+
+    private void requireNext(CheckedServer server, long before, long index) {
         require(index > before, () -> server.id() + " applied index " + index + " after " + before);
         require(
                 index <= committedLog.lastIndex(),
@@ -331,14 +358,17 @@ final class SafetyChecker implements Observer {
             require(
                     committedLog.command(skipped).isEmpty(),
                     () -> server.id() + " did not apply the command at index " + skipped);
+            require(
+                    !committedLog.versions().risesAt(skipped),
+                    () -> server.id() + " did not migrate at index " + skipped);
         }
-        require(
-                committedLog.command(index).isPresent(),
-                () -> server.id() + " applied the command at index " + index
-                        + ", which was applied before or never may be");
-        require(
-                committedLog.command(index).get().equals(command),
-                () -> server.id() + " applied another command at index " + index + " than was committed");
+    }
+
+    /** Checks the version with which a server calls its state machine. */
+    void version(CheckedServer server, ApplyContext entry, Optional<Versions> declared) {
+        if (!isRetired) {
+            committedLog.versions().requireAt(server.id(), entry, declared);
+        }
     }
 
     void returned(CheckedServer server, long index, ByteBuffer result) {
@@ -382,6 +412,15 @@ final class SafetyChecker implements Observer {
                 () -> server.id() + " showed the state at index " + before + ", and then that at index " + index);
     }
 
+    void restored(CheckedServer server) {
+        restored.add(server.id());
+    }
+
+    /** Returns whether the current process of a server has restored a snapshot. */
+    boolean hasRestored(NodeId server) {
+        return restored.contains(server);
+    }
+
     void queried(long timeMillis) {
         queryTimes.add(timeMillis);
     }
@@ -401,6 +440,7 @@ final class SafetyChecker implements Observer {
     @Override
     public void onProcessEnd(SimServer server) {
         served.remove(server.id());
+        restored.remove(server.id());
     }
 
     static void require(boolean holds, String guarantee) {

@@ -25,6 +25,7 @@ final class SimMachines {
     private final StateMachine model;
     private final Lots versions;
     private final boolean migrates;
+    private final Optional<Releases> releases;
 
     /**
      * The servers that still run the in-memory machine. None returns to it after its migration, because it cannot read
@@ -47,7 +48,11 @@ final class SimMachines {
         this.earlier = earlier;
         this.versions = new Lots(seed, "versions");
         this.model = resources.standalone(factory.get());
-        this.migrates = earlier.isPresent() && isDurable(earlier.get().get()) != isDurable();
+        Optional<StateMachine> sample = earlier.map(Supplier::get);
+        sample.ifPresent(resources::addMachine);
+        this.migrates = sample.isPresent() && sample.get() instanceof DurableStateMachine != isDurable();
+        sample.ifPresent(old -> ReleaseChecks.requireCompatible(old, model));
+        this.releases = model.declaredVersions().map(own -> new Releases(model, sample, first, versions));
         if (migrates && !isDurable()) {
             throw new IllegalArgumentException(
                     "the earlier version is a DurableStateMachine, so the later one must be one too");
@@ -57,9 +62,9 @@ final class SimMachines {
         }
     }
 
-    private boolean isDurable(StateMachine sample) {
-        resources.addMachine(sample).close();
-        return sample instanceof DurableStateMachine;
+    /** Returns the releases of the servers, if the machine declares versions. */
+    Optional<Releases> releases() {
+        return releases;
     }
 
     boolean isDurable() {
@@ -76,14 +81,28 @@ final class SimMachines {
     }
 
     /** Creates the machine for a start of a server. */
-    StateMachine create(NodeId server) {
-        boolean isEarlier = migrates ? notMigrated.contains(server) : earlier.isPresent() && versions.happens(0.5);
-        return isEarlier ? earlier.orElseThrow().get() : factory.get();
+    StateMachine create(SimServer server, VersionModel committed) {
+        return isEarlier(server, committed) ? earlier.orElseThrow().get() : factory.get();
     }
 
-    /** Gives a server the durable machine from its next start on, and returns whether it had the in-memory one. */
+    private boolean isEarlier(SimServer server, VersionModel committed) {
+        if (migrates) {
+            return notMigrated.contains(server.id());
+        }
+        if (releases.isEmpty()) {
+            return earlier.isPresent() && versions.happens(0.5);
+        }
+        // The earlier release need not be able to open a migrated database.
+        boolean mayBeMigrated = isDurable()
+                && server.storage().last().index()
+                        >= committed.firstUnknownTo(releases.get().ofEarlier());
+        return releases.get().isEarlier(server.id()) && !mayBeMigrated;
+    }
+
+    /** Gives a server the later machine from its next start on, if the earlier one cannot stay, and returns whether that is a change. */
     boolean migrate(NodeId server) {
-        return notMigrated.remove(server);
+        boolean isUpgraded = releases.isPresent() && releases.get().upgrade(server);
+        return notMigrated.remove(server) || isUpgraded;
     }
 
     /** Begins the crashes and migrations of durable machines, which last until {@link #endFaults}. */

@@ -119,7 +119,18 @@ public enum Situation {
     /** A limit: both histories have used one term, so that a server cannot tell their entries apart. */
     TERM_IN_BOTH_HISTORIES("excused: one term in both histories"),
     /** An old copy leads as the only voter, and a leader with a later configuration calls it. */
-    OLD_SOLE_VOTER_CALLED("an old sole voter called by the leader");
+    OLD_SOLE_VOTER_CALLED("an old sole voter called by the leader"),
+
+    /** The version of the group rises by one. */
+    VERSION_RAISED("a rise of the version"),
+    /** A server returns to the earlier release of its program before a rise. */
+    RELEASE_ROLLED_BACK("a release rolled back"),
+    /** The earlier release halts at a rise, and the later one continues with its data. */
+    HALT_AT_RISE("an old release halts at a rise"),
+    /** A server starts on an image of its disk from before a rise. */
+    IMAGE_BEFORE_RISE("an image from before a rise"),
+    /** A limit: a snapshot does not say that its log has had no command, so a leader that has restored one takes the group for an old one. */
+    SNAPSHOT_BEFORE_FIRST_RISE("excused: a new group restarts from a snapshot before its rise");
 
     private final String description;
 

@@ -183,7 +183,8 @@ final class StateMachineChecks {
 
     private void timersKeepUp() {
         int first = 0;
-        while (first < steps.size() && observed.timers.get(first).isEmpty()) {
+        while (first < steps.size()
+                && (steps.get(first).isRise() || observed.timers.get(first).isEmpty())) {
             first++;
         }
         if (first < steps.size()) {
@@ -199,6 +200,7 @@ final class StateMachineChecks {
                     Stream.generate(() -> bytes(commands.next(others, List.of())))
                             .limit(2L * BATCH)
                             .filter(machine::accepts)
+                            .filter(machine::isInForce)
                             .toList());
         }
     }
@@ -384,6 +386,10 @@ final class StateMachineChecks {
                     "validate depends on the command alone: a new machine "
                             + (accepted ? "accepts " : "refuses ") + fresh.describe(command)
                             + ", one that has applied " + applied + " commands does not");
+            SafetyChecker.require(
+                    asked.versionNeededBy(command) == fresh.versionNeededBy(command),
+                    () -> "versionNeededBy depends on the command alone: a new machine and a used one differ at "
+                            + fresh.describe(command));
             if (accepted && next.hasNext()) {
                 asked.apply(next.next());
                 applied++;
@@ -462,9 +468,9 @@ final class StateMachineChecks {
         return restored(plain(), snapshot, Integer.MAX_VALUE, "restore takes what snapshot wrote: it throws ");
     }
 
-    private static MachineHarness restored(MachineHarness machine, byte[] snapshot, int maxBytes, String rule) {
+    private MachineHarness restored(MachineHarness machine, byte[] snapshot, int maxBytes, String rule) {
         try {
-            machine.restore(snapshot, maxBytes);
+            machine.after(before()).restore(snapshot, maxBytes);
             return machine;
         } catch (IOException | RuntimeException failure) {
             throw new SimulationException(rule + failure, failure);

@@ -42,6 +42,9 @@ import java.util.function.Supplier;
  * on the state, also after a restore. Its command must be valid, and must remove its deadline. Many equal deadlines
  * must not make a leader slow it down.
  *
+ * <p>A machine that {@linkplain StateMachine#declaredVersions declares versions} begins with the existing one, and rises to the latest at
+ * random positions. Each migration must keep the rules of a command, and the invariants.
+ *
  * <p>A {@link DurableStateMachine} runs in temporary directories, and is compared by its digest. Instead of the last
  * two rules, it has these:
  *

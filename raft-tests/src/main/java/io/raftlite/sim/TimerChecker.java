@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
@@ -19,21 +20,25 @@ final class TimerChecker {
     /** A command may handle only a part of what is due. After so many, a leader warns and slows down. */
     private static final int MAX_REPEATS = 100;
 
+    /** The timer after an entry, and whether it waits for a higher version. */
+    private record Seen(ApplyContext last, Optional<ScheduledCommand<ByteBuffer>> timer, boolean waits) {}
+
     private final StateMachine model;
     private final MachineHarness harness;
-    private final TreeMap<Long, Optional<ScheduledCommand<ByteBuffer>>> timers = new TreeMap<>();
+    private final TreeMap<Long, Seen> timers = new TreeMap<>();
     private int repeats;
     private long fired;
 
     TimerChecker(StateMachine model) {
         this.model = model;
         this.harness = new MachineHarness(model, false);
-        timers.put(0L, read());
+        timers.put(0L, read(harness.last()));
     }
 
-    /** Returns the timer after the last command. */
+    /** Returns the timer after the last command, unless it waits for a higher version. */
     Optional<ScheduledCommand<ByteBuffer>> timer() {
-        return timers.lastEntry().getValue();
+        Seen seen = timers.lastEntry().getValue();
+        return seen.waits ? Optional.empty() : seen.timer;
     }
 
     /** Returns the deadline of the timer; {@link Long#MAX_VALUE} if there is none. */
@@ -63,12 +68,14 @@ final class TimerChecker {
         return maxIdle;
     }
 
-    /** Checks the machine after it has applied a command. */
-    void applied(long index, long timeMillis, ByteBuffer command) {
+    /** Checks the machine after it has applied a command, or a rise, which has none. */
+    void applied(ApplyContext entry, Optional<ByteBuffer> command) {
+        long timeMillis = entry.timeMillis();
         long before = deadlineMillis();
         boolean isTimer =
-                before <= timeMillis && timer().orElseThrow().command().equals(command);
-        timers.put(index, read());
+                before <= timeMillis && timer().map(ScheduledCommand::command).equals(command);
+        Seen seen = read(entry);
+        timers.put(entry.index(), seen);
         long deadline = deadlineMillis();
         repeats = isTimer && deadline <= before ? repeats + 1 : 0;
         fired += isTimer && deadline > before ? 1 : 0;
@@ -76,30 +83,36 @@ final class TimerChecker {
                 repeats < MAX_REPEATS,
                 () -> "the command of a timer removes its deadline: " + harness.describe(timer())
                         + " is still due after it has fired " + repeats + " times, last at " + timeMillis + " ms");
-        if (timeMillis < deadline) {
+        if (timeMillis < deadline && !seen.waits) {
             // Unless a client sends a command, the machine has this state until its timer fires.
             requireInvariants(timeMillis, timeMillis, command);
             requireInvariants(Math.min(deadline - 1, timeMillis + HORIZON_MILLIS), timeMillis, command);
         }
     }
 
-    private Optional<ScheduledCommand<ByteBuffer>> read() {
-        Optional<ScheduledCommand<ByteBuffer>> timer = harness.timer();
+    private Seen read(ApplyContext last) {
+        Optional<ScheduledCommand<ByteBuffer>> timer = harness.at(last).timer();
         harness.requireTimer(
                 timer, "scheduledCommand depends on the state alone, and changes nothing: two calls differ in ");
         SafetyChecker.require(
                 timer.isEmpty()
                         || harness.accepts(MachineHarness.bytes(timer.get().command())),
                 () -> "validate accepts the command of a timer: it refuses " + harness.describe(timer));
-        return timer;
+        return new Seen(
+                last,
+                timer,
+                timer.isPresent()
+                        && !harness.isInForce(MachineHarness.bytes(timer.get().command())));
     }
 
-    private void requireInvariants(long nowMillis, long appliedMillis, ByteBuffer command) {
+    private void requireInvariants(long nowMillis, long appliedMillis, Optional<ByteBuffer> command) {
         Optional<String> broken = MachineInvariants.brokenAt(model, nowMillis);
         SafetyChecker.require(
                 broken.isEmpty(),
                 () -> "the invariant '" + broken.orElseThrow() + "' does not hold at the log time " + nowMillis
-                        + " ms, after " + MachineInvariants.format(model, command) + " at " + appliedMillis
+                        + " ms, after "
+                        + command.map(bytes -> MachineInvariants.format(model, bytes))
+                                .orElse("a migration") + " at " + appliedMillis
                         + " ms; the next timer is " + harness.describe(timer()));
     }
 
@@ -113,8 +126,9 @@ final class TimerChecker {
         Optional<ScheduledCommand<ByteBuffer>> before = Optional.empty();
         // A periodic timer always has another deadline.
         for (int fired = 0, repeats = 0; fired < batch.size(); fired++) {
-            Optional<ScheduledCommand<ByteBuffer>> next =
-                    machine.timer().filter(timer -> timer.deadlineMillis() <= 2 * HORIZON_MILLIS);
+            Optional<ScheduledCommand<ByteBuffer>> next = machine.timer()
+                    .filter(timer -> timer.deadlineMillis() <= 2 * HORIZON_MILLIS
+                            && machine.isInForce(MachineHarness.bytes(timer.command())));
             if (next.isEmpty()) {
                 return;
             }
@@ -137,9 +151,11 @@ final class TimerChecker {
     /** Checks the timer of a server's machine. An earlier version of the machine may have other timers, or none. */
     void requireTimerAt(long index, StateMachine machine) {
         if (MachineInvariants.isUnderTest(machine)) {
+            Seen seen = timers.floorEntry(index).getValue();
             new MachineHarness(machine, false)
+                    .at(seen.last)
                     .requireTimer(
-                            timers.floorEntry(index).getValue(),
+                            seen.timer,
                             "a timer is the same after a restore or a restart: at index " + index
                                     + ", a server and a machine that has applied every command differ in ");
         }

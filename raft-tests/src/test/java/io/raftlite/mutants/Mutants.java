@@ -17,6 +17,7 @@ final class Mutants {
                         ReadMutants.all(),
                         QuiescenceMutants.all(),
                         TimerMutants.all(),
+                        VersionMutants.all(),
                         DatabaseMutants.all(),
                         EngineMutants.all(),
                         LifecycleMutants.all(),

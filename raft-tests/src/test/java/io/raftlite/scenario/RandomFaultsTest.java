@@ -102,9 +102,10 @@ class RandomFaultsTest {
         assertThat(totals.snapshots()).isPositive();
         // The rarest situation is reached by two seeds in a thousand, so other seeds may miss it.
         if (first == 1 && System.getProperty("raft.durable") == null && seeds >= ENOUGH_FOR_EVERYTHING) {
-            // A halt is an excuse that fewer seeds need, and no goal.
+            // These are excuses that fewer seeds need, and no goals.
             assertThat(totals.reached().keySet())
-                    .containsAll(EnumSet.complementOf(EnumSet.of(Situation.HALT_BETWEEN_HISTORIES)));
+                    .containsAll(EnumSet.complementOf(
+                            EnumSet.of(Situation.HALT_BETWEEN_HISTORIES, Situation.SNAPSHOT_BEFORE_FIRST_RISE)));
         }
     }
 

@@ -25,6 +25,7 @@ final class DriverRun {
     private final Bootstrap bootstrap;
     private final DriverCluster<Journal, ReplicaDriver> cluster;
     private final DriverOperator operator;
+    private final DriverRollout rollout;
     private final Set<String> isolated = new TreeSet<>();
     private final Set<String> crashed = new TreeSet<>();
     private final Map<Integer, Long> acknowledged = new HashMap<>();
@@ -38,8 +39,10 @@ final class DriverRun {
         isInMemory = random.happens(0.3);
         bootstrap = random.oneOf(List.of(Bootstrap.MAJORITY, Bootstrap.ALL));
         isFounderLate = bootstrap == Bootstrap.MAJORITY && random.happens(0.6);
+        rollout = new DriverRollout(new Lots(seed, "rollout"), !isInMemory);
         // The journals are compared once, at the end, which is faster than a snapshot after each command.
-        var builder = DriverCluster.builder(3, seed, Journal::new, this::start).snapshotsMayDiffer();
+        var builder =
+                DriverCluster.builder(3, seed, rollout::newMachine, this::start).snapshotsMayDiffer();
         cluster = (isInMemory ? builder.unchecked() : builder).build();
         operator = new DriverOperator(cluster);
     }
@@ -69,6 +72,7 @@ final class DriverRun {
                 replace(id);
             }
             operator.proceed();
+            rollout.proceed(cluster);
             submit(command);
             read(id);
             cluster.run(Duration.ofMillis(random.between(0, 150)));
@@ -133,11 +137,13 @@ final class DriverRun {
     }
 
     private void submit(long command) {
-        cluster.leader().ifPresent(leader -> {
-            var unused = cluster.driver(leader)
-                    .submit(Journal.CODECS, command)
-                    .thenAccept(position -> acknowledged.merge(position, command, (first, second) -> -1L));
-        });
+        cluster.leader()
+                .filter(leader -> rollout.knows(cluster.machine(leader), command))
+                .ifPresent(leader -> {
+                    var unused = cluster.driver(leader)
+                            .submit(Journal.CODECS, command)
+                            .thenAccept(position -> acknowledged.merge(position, command, (first, second) -> -1L));
+                });
     }
 
     private void read(String id) {
@@ -163,6 +169,7 @@ final class DriverRun {
         }
         assertThat(operator.isIdle()).as("the last replacement is complete").isTrue();
         Journal.write(cluster, 0);
+        rollout.complete(cluster);
         // Open reads end within their timeout.
         cluster.run(Duration.ofSeconds(6));
         cluster.awaitCalm();
@@ -170,6 +177,7 @@ final class DriverRun {
 
     private void check() {
         List<Long> commands = cluster.machine("A").commands;
+        rollout.check(commands);
         for (String id : cluster.running()) {
             assertThat(cluster.machine(id).commands).as("the journal of %s", id).isEqualTo(commands);
             assertThat(cluster.driver(id).stopped()).isNotDone();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Keeps every command, and returns its position. A negative one breaks it. */
-final class Journal extends TypedMachine<Long, Integer, List<Long>> {
+class Journal extends TypedMachine<Long, Integer, List<Long>> {
 
     static final Journal CODECS = new Journal();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.sim.VisibilityQueue.Bug;
@@ -123,7 +124,7 @@ class TimersInTheKitTest {
                     private final ScheduledCommand<ByteBuffer> timer = timers.get();
 
                     @Override
-                    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
+                    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
                         return Optional.of(timer);
                     }
                 })
