@@ -48,7 +48,7 @@ final class Rollout {
     void begin(Duration time) {
         long step = time.toNanos() / 5;
         for (SimServer server : world.servers()) {
-            long at = random.between(step, 2 * step);
+            long at = random.happens(0.15) ? 4 * step : random.between(step, 2 * step);
             fault.in(at, () -> {
                 server.takeImage();
                 upgrade(server);

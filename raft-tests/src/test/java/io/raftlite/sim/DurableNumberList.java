@@ -1,7 +1,9 @@
 package io.raftlite.sim;
 
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Snapshot;
+import io.raftlite.replica.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -55,8 +58,28 @@ final class DurableNumberList implements DurableStateMachine {
     }
 
     @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        return list.apply(index, timeMillis, command);
+    public Optional<Versions> declaredVersions() {
+        return list.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return list.versionNeededBy(command);
+    }
+
+    @Override
+    public void validate(ByteBuffer command) {
+        list.validate(command);
+    }
+
+    @Override
+    public void migrate(ApplyContext entry) {
+        list.migrate(entry);
+    }
+
+    @Override
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        return list.apply(entry, command);
     }
 
     @Override

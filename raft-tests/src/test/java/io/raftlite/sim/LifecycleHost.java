@@ -199,6 +199,8 @@ final class LifecycleHost implements SimMachine {
     boolean mayHalt(Throwable cause) {
         return run.excuse(LifecycleExcuse.HALT_ON_FAILED_DISK, volume.hasFailed())
                 || run.excuse(
+                        LifecycleExcuse.HALT_OF_EARLIER_RELEASE, run.releases().isTooOld(this, cause))
+                || run.excuse(
                         LifecycleExcuse.HALT_ON_SHORT_DISK,
                         volume.wasShort()
                                 && (run.settings().hasDatabases()

@@ -15,6 +15,7 @@ import io.raftlite.node.group.RunningGroup;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.MemoryVolume;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ final class LifecycleProgram {
 
     private final LifecycleRun run;
     private final LifecycleHost host;
+    private final Optional<Versions> versions;
 
     /** The latest state machine of each name. */
     private final Map<String, NumberList> machines = new HashMap<>();
@@ -52,6 +54,8 @@ final class LifecycleProgram {
     LifecycleProgram(LifecycleRun run, LifecycleHost host) {
         this.run = run;
         this.host = host;
+        this.versions = run.releases().ofNewProcess();
+        versions.ifPresent(own -> host.note(() -> "runs the later release"));
     }
 
     /** Starts the node; blocks. */
@@ -141,7 +145,7 @@ final class LifecycleProgram {
 
     private StateMachine machine(String name) {
         SimJvm own = SimJvm.current();
-        NumberList list = new NumberList(step -> {
+        NumberList list = new NumberList(run.releases(), versions, step -> {
             if (host.hangsMachines() && !own.hasEnded()) {
                 own.await(() -> !host.hangsMachines());
             }
@@ -153,6 +157,10 @@ final class LifecycleProgram {
         machines.put(name, list);
         run.count(LifecycleSituation.DATABASE_OPENED, run.settings().hasDatabases());
         return run.settings().hasDatabases() ? new DurableNumberList(list, name.hashCode() % 2 == 0) : list;
+    }
+
+    boolean hasVersions() {
+        return versions.isPresent();
     }
 
     boolean hasStarted() {

@@ -54,6 +54,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecyclePlacement placement;
     private final LifecycleRepairs repairs;
     private final LifecycleRollbacks rollbacks;
+    private final LifecycleReleases releases;
     private final OperatorMachine operatorMachine;
     private final Lots random;
     private final Lots stalls;
@@ -70,6 +71,7 @@ final class LifecycleRun implements SimWorld {
         this.random = new Lots(seed, "clients");
         this.stalls = new Lots(seed, "stalls");
         this.workload = new LifecycleWorkload(this, random);
+        this.releases = new LifecycleReleases(this, workload, new Lots(seed, "releases"));
         this.backups = new LifecycleBackups(this, workload, new Lots(seed, "backups"));
         this.recovery = new LifecycleRecovery(this, workload, new Lots(seed, "recovery"), new Lots(seed, "lost nodes"));
         this.founders = new LifecycleFounders(this, new Lots(seed, "founders"));
@@ -121,6 +123,7 @@ final class LifecycleRun implements SimWorld {
         tick();
         workload.start();
         backups.start();
+        releases.start();
         placement.start();
         repairs.start();
     }
@@ -192,6 +195,7 @@ final class LifecycleRun implements SimWorld {
 
     void elected(GroupCopy leader) {
         nemesis.aimAt(leader);
+        releases.elected(leader);
         workload.elected(leader);
     }
 
@@ -201,6 +205,7 @@ final class LifecycleRun implements SimWorld {
         network.heal();
         network.faults(settings.baseline());
         sockets.heal();
+        releases.complete();
         hosts.values().forEach(LifecycleHost::endFaults);
     }
 
@@ -297,6 +302,10 @@ final class LifecycleRun implements SimWorld {
 
     Reachability reachability() {
         return reachability;
+    }
+
+    LifecycleReleases releases() {
+        return releases;
     }
 
     LifecycleBackups backups() {

@@ -181,6 +181,13 @@ final class LifecycleWorkload {
         var unused = call(copy, () -> calls.read(NumberList.command(0), Consistency.STALE, 0), applied -> check.run());
     }
 
+    /** Sends a new write that needs a version. */
+    void writeOfVersion(GroupCopy copy, int version) {
+        long number = ++written;
+        Calls calls = copy.node.served().calls();
+        var unused = call(copy, () -> calls.submit(NumberList.command(number, version)), acknowledgement(copy, number));
+    }
+
     private Consumer<Applied> acknowledgement(GroupCopy copy, long number) {
         Consumer<Applied> check = run.checker().writes(copy, number);
         boolean isPlain = run.settings().isPlain();
