@@ -35,6 +35,7 @@ class LifecycleFaultsTest {
 
     private static final List<Long> FAILED_ONCE = List.of(
             18L,
+            292L,
             469L,
             561L,
             575L,

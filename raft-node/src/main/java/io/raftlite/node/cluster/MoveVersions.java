@@ -19,12 +19,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a run-time group from moving to a node that does not know its version. That node opens the group only after it was added, so
  * it reports what a new state machine of the kind declares. Thread-safe.
  */
 public final class MoveVersions {
+    private static final Logger logger = LoggerFactory.getLogger(MoveVersions.class);
+
     private final PeerVersions peers;
     private final CatalogGroup catalog;
     private final Function<GroupEntry, Optional<Versions>> declarations;
@@ -45,11 +49,21 @@ public final class MoveVersions {
         declared.keySet().removeIf(key -> state.group(key.get(0)).isEmpty());
         return state.group(name)
                 .filter(group -> !group.members().has(catalog.status().self().value()))
-                .map(group -> new VersionsResponse.Group(
-                        name,
-                        "",
-                        declaredFor(group)
-                                .map(own -> new VersionInfo(own.existing(), own.existing(), own.latest(), false, 0))));
+                .flatMap(this::report);
+    }
+
+    private Optional<VersionsResponse.Group> report(GroupEntry group) {
+        try {
+            return Optional.of(new VersionsResponse.Group(
+                    group.name(),
+                    "",
+                    declaredFor(group)
+                            .map(own -> new VersionInfo(own.existing(), own.existing(), own.latest(), false, 0))));
+        } catch (RuntimeException failure) {
+            // The program's factory may fail for a while. The caller asks again, and other groups share its request.
+            logger.debug("cannot create a state machine group={}", group.name(), failure);
+            return Optional.empty();
+        }
     }
 
     private Optional<Versions> declaredFor(GroupEntry group) {
