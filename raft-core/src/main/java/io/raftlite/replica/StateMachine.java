@@ -155,8 +155,7 @@ public interface StateMachine {
 
     /**
      * Returns the lowest version that knows a command. It enters the log only once the group has that version. Like {@link #validate}, it is
-     * called at any moment, must depend only on the command, and refuses it by an exception. It is not called once the latest version
-     * is in force, so {@code validate} must refuse the commands of later releases.
+     * called at any moment, must depend only on the command, and refuses it by an exception.
      */
     default int versionNeededBy(ByteBuffer command) {
         return 1;
