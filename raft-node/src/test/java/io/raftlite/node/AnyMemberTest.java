@@ -64,9 +64,10 @@ class AnyMemberTest {
         nodes.values().parallelStream().forEach(RaftNode::close);
     }
 
+    /** The follower has priority 0, but leads for a moment if it has the most complete log. */
     private RaftNode leader() throws Exception {
         return nodes.get(follower()
-                .await(status -> !status.leader().isNone(), LIMIT)
+                .await(status -> !status.leader().isNone() && !status.isLeader(), LIMIT)
                 .get(60, TimeUnit.SECONDS)
                 .leader()
                 .value());
