@@ -655,7 +655,12 @@ public final class Replica {
 
     /** Changes the members; completes with the index of the change when it is committed. */
     public void change(ConfigurationChange change, CompletableFuture<Applied> future) {
-        request(future, id -> raft.change(id, change));
+        ifAccepted(
+                future,
+                () -> submissions.submitChange(
+                        () -> raft.change(
+                                requests.add(future, null, 0, deadlineNanos()).id(), change),
+                        future));
     }
 
     /** Takes a step of a repair; completes like a {@link #change}. */

@@ -151,6 +151,15 @@ final class SubmissionQueue {
         }
     }
 
+    /** Runs a change of members once a new group has its first version. A member that joins does not know that the group is new. */
+    void submitChange(Runnable change, CompletableFuture<Applied> result) {
+        if (versions.holds(0)) {
+            hold(change, result, 0, 0);
+        } else {
+            change.run();
+        }
+    }
+
     private boolean isOpen() {
         return waiting.isEmpty() && !raft.defersProposals();
     }

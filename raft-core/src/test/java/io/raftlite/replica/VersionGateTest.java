@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.Configuration;
+import io.raftlite.ConfigurationChange;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.version.VersionPoll.Known;
@@ -233,6 +234,19 @@ class VersionGateTest {
         respond(member, Map.of(B, new Known(existing, latest)));
 
         assertThat(member.commands()).endsWith(first);
+    }
+
+    @Test
+    void a_new_group_takes_no_member_before_its_first_version() {
+        TestReplica member = start(new Versioned(1, 3), true);
+        CompletableFuture<Applied> added = new CompletableFuture<>();
+
+        member.replica.change(ConfigurationChange.of(new ConfigurationChange.Add(NodeId.of("C"), "C", false)), added);
+        member.run();
+        assertThat(added).isNotDone();
+        respond(member, UPGRADED);
+
+        assertThat(added).isCompleted();
     }
 
     @Test

@@ -115,9 +115,7 @@ final class LifecycleReleases {
     }
 
     void elected(GroupCopy leader) {
-        hasUnawareLeader |= (!leader.isFounder || leader.group.isRecovered())
-                && leader.machine != null
-                && leader.machine.isUnused();
+        hasUnawareLeader |= leader.group.isRecovered() && leader.machine != null && leader.machine.isUnused();
     }
 
     /** Checks the version of a command. If no node has ever had the earlier release, every group is new. */
