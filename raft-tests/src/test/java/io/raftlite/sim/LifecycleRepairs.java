@@ -245,6 +245,7 @@ final class LifecycleRepairs {
             for (LifecycleHost victim : List.copyOf(victims)) {
                 followAdvice(victim, hasFault && random.happens(0.5));
             }
+            removeFormerNodes();
             if (random.happens(0.5)) {
                 followDoctor();
             }
@@ -253,6 +254,21 @@ final class LifecycleRepairs {
         run.excuse(LifecycleExcuse.NO_INTACT_QUORUM, !isComplete);
         run.count(LifecycleSituation.DISKS_REPAIRED, isComplete);
         run.count(LifecycleSituation.TWO_DISKS_REPAIRED, isComplete && victims.size() > 1);
+    }
+
+    /** A removed or lost node that nobody has stopped joins a fixed group when its program first starts that. No repair undoes it. */
+    private void removeFormerNodes() {
+        before.forEach((group, members) -> {
+            for (Member member : group.committed.members()) {
+                NodeId node = member.id();
+                if (!group.isRunTime
+                        && !members.contains(node)
+                        && !checker.nodes().contains(node)) {
+                    run.count("former node in a fixed group");
+                    run.operator().client().members(group, "remove", node, "");
+                }
+            }
+        });
     }
 
     /** Hits the repair at any of its steps. */
