@@ -260,6 +260,7 @@ class ChangedProgramTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // The tasks of a member report their own failures.
     void driver_neither_serves_nor_captures_a_replay_that_differs() throws Exception {
         Hotel first = new Hotel(1, 1, 99);
         ReplicaDriver member = driver(first).start(pool::schedule);

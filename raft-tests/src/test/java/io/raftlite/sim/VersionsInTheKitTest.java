@@ -17,6 +17,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** The test kit with the second release of a program. */
+@SuppressWarnings("SameNameButDifferent") // Each release must keep the names of its records.
 class VersionsInTheKitTest {
     private static final Second CODECS = new Second();
 
@@ -64,7 +65,8 @@ class VersionsInTheKitTest {
         protected Long apply(Command command, ApplyContext entry) {
             if (!(command instanceof Book book)) {
                 assertThat(entry.version()).isEqualTo(2);
-                return total = 0;
+                total = 0;
+                return total;
             }
             if (limitsStays(entry) && book.nights() > 14) {
                 return -1L;
