@@ -1,6 +1,7 @@
 package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftlite.Status;
 import io.raftlite.ports.FreePorts;
@@ -11,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class LeaderBalancerTest {
@@ -26,8 +28,9 @@ class LeaderBalancerTest {
                 NodeConfig.builder("balance", id, members).inMemory().build());
     }
 
-    @Test
-    void a_slow_query_in_one_group_does_not_keep_a_node_from_leading_another() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_slow_query_in_one_group_does_not_keep_a_node_from_leading_another(boolean isUnready) throws Exception {
         CompletableFuture<Boolean> queryBegun = new CompletableFuture<>();
         CompletableFuture<Boolean> queryMayEnd = new CompletableFuture<>();
         try (RaftGroups a = start("A");
@@ -46,6 +49,10 @@ class LeaderBalancerTest {
             try {
                 var unused = atB.get(0).read(() -> queryBegun.complete(true) && queryMayEnd.join());
                 queryBegun.get();
+                if (isUnready) {
+                    await().atMost(LIMIT)
+                            .until(() -> !atB.get(0).group().obstacle().isEmpty());
+                }
 
                 b.setDrained(false);
 

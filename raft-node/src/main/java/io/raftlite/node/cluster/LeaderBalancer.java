@@ -107,7 +107,10 @@ final class LeaderBalancer implements AutoCloseable {
         List<RunningGroup> served =
                 groups.stream().filter(LeaderBalancer::isServed).toList();
         Map<NodeId, Integer> led = new HashMap<>();
-        served.forEach(group -> led.merge(status(group).leader(), 1, Integer::sum));
+        // A slow query soon makes its group unready here, but its leader still leads it.
+        groups.stream()
+                .filter(group -> isServed(group) || hasSlowMachine(group))
+                .forEach(group -> led.merge(status(group).leader(), 1, Integer::sum));
         return served.stream()
                 .filter(group -> count(led, status(group).leader())
                                 - count(led, status(group).self())
