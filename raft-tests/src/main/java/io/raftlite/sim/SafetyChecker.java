@@ -74,6 +74,12 @@ final class SafetyChecker implements Observer {
         return isRetired;
     }
 
+    /** The clock of a new process may be behind the last write of the old one. Its idle time then counts from its start. */
+    void started(NodeId server) {
+        long now = clocks.apply(server).nanoTime();
+        lastWriteNanos.computeIfPresent(server, (same, last) -> Math.min(last, now));
+    }
+
     /** Checks log matching for each entry that a server writes. */
     @Override
     public void onWrite(NodeId server, SimStorage storage, Ready.Persist persist) {

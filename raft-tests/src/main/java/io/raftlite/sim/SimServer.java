@@ -144,6 +144,7 @@ public final class SimServer {
                 .build();
         process = world.newProcess(this, config, fetcher).orElse(null);
         if (process != null) {
+            world.checker().started(id);
             process.start();
         }
     }

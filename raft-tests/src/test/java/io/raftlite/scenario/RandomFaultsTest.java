@@ -84,6 +84,11 @@ class RandomFaultsTest {
         assertThat(RandomRun.of(RunPlan.of(17_985_735_362_741L)).acknowledged()).isPositive();
     }
 
+    @Test
+    void log_time_is_judged_after_a_restart_whose_clock_went_back() {
+        assertThat(RandomRun.of(RunPlan.of(17_987_136_000_433L)).acknowledged()).isPositive();
+    }
+
     private static void search(int seeds, Optional<SoakRecord> record) {
         long first = Long.getLong("raft.first", record.map(SoakRecord::next).orElse(1L));
         RunTotals totals = new RunTotals();
