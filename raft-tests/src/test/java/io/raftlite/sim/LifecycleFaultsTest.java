@@ -59,7 +59,9 @@ class LifecycleFaultsTest {
             34_004_798L,
             17_986_077_560_036L,
             17_986_077_560_555L,
-            17_986_230_950_052L);
+            17_986_230_950_052L,
+            17_987_170_880_078L,
+            17_987_170_880_535L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 
