@@ -211,8 +211,9 @@ final class LifecycleRepairs {
         if (random.happens(0.3)) {
             followDoctor();
         }
-        // Damage that no check has found yet shows at the next start.
-        for (boolean isRestarted = false; ; ) {
+        // Damage that no check has found yet shows at the next start. A second victim may be hit after the first has
+        // restarted.
+        for (int restarted = 0; ; ) {
             run.threads().sleep(random.between(SECOND, 4 * SECOND));
             if (!hasIntactQuorum(checker.root()) && checker.root().name.equals(Catalog.NAME)) {
                 break;
@@ -221,11 +222,11 @@ final class LifecycleRepairs {
             if (difference.isEmpty() && isStriking) {
                 continue;
             }
-            if (difference.isEmpty() && isRestarted) {
+            if (difference.isEmpty() && restarted == victims.size()) {
                 break;
             }
             if (difference.isEmpty() && victims.stream().allMatch(victim -> victim.program() != null)) {
-                isRestarted = true;
+                restarted = victims.size();
                 victims.forEach(victim -> victim.crash(0));
                 deadlineNanos = run.eventQueue().now() + TIMEOUT_NANOS;
                 continue;
