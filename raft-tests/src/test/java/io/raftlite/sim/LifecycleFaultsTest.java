@@ -62,6 +62,7 @@ class LifecycleFaultsTest {
             17_986_230_950_052L,
             17_987_170_880_078L,
             17_987_170_880_182L,
+            17_987_170_880_505L,
             17_987_170_880_535L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");

@@ -16,6 +16,9 @@ final class LifecycleFounders {
     private final Lots random;
     private boolean isRestoring;
 
+    /** The cluster id that the sole founder has last got from {@code --restore} beside its cluster. */
+    private String restoredCluster = "";
+
     LifecycleFounders(LifecycleRun run, Lots random) {
         this.run = run;
         this.checker = run.checker();
@@ -25,6 +28,18 @@ final class LifecycleFounders {
     /** Returns whether the sole founder has another cluster id. The other operators wait, because an empty node could join it. */
     boolean isRestoring() {
         return isRestoring;
+    }
+
+    void restoredAs(String cluster) {
+        restoredCluster = cluster;
+    }
+
+    /**
+     * Returns whether a cluster id is that of the second cluster, which the checker does not follow. A lost node that returns with an empty
+     * disk does not wait, and takes the id of its contact. After the loss of all disks, the same backup may found the only cluster.
+     */
+    boolean isOfRestoredFounder(String cluster) {
+        return cluster.equals(restoredCluster) && !cluster.equals(checker.root().id);
     }
 
     /** In some runs, restores a sole founder as soon as its cluster has grown. Later, it often has a second log already. Blocks. */

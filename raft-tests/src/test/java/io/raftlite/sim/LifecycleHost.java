@@ -65,6 +65,7 @@ final class LifecycleHost implements SimMachine {
     private boolean hangsMachines;
     private boolean isLost;
     private boolean hasReturned;
+    private boolean hasJoinedRestoredFounder;
     private boolean mayReturn = true;
     private boolean isOff;
     private boolean isDamaged;
@@ -328,6 +329,7 @@ final class LifecycleHost implements SimMachine {
         hasReturned = false;
         mayReturn = true;
         ownBackup = Optional.empty();
+        hasJoinedRestoredFounder = false;
         replaceLostContact();
         refusal = "";
         volume = new MemoryVolume(random.next(), this::syncing);
@@ -697,9 +699,33 @@ final class LifecycleHost implements SimMachine {
 
     @Override
     public void afterEvent() {
-        if (program != null && !isLost && ownBackup.isEmpty()) {
+        if (program == null || isLost || hasJoinedRestoredFounder) {
+            return;
+        }
+        if (ownBackup.isPresent()) {
+            program.plainCluster().ifPresent(run.founders()::restoredAs);
+        } else if (contact != null
+                && copies.isEmpty()
+                && program.plainCluster()
+                        .filter(run.founders()::isOfRestoredFounder)
+                        .isPresent()) {
+            note(() -> "joins the cluster of the founder with --restore");
+            hasJoinedRestoredFounder = true;
+            retireAfterRestoredFounder();
+        } else {
             program.observe();
         }
+    }
+
+    /** The operator gives up the second cluster as a whole. */
+    private void retireAfterRestoredFounder() {
+        run.eventQueue().in(SECOND, () -> {
+            if (hasJoinedRestoredFounder && run.founders().isRestoring()) {
+                retireAfterRestoredFounder();
+            } else if (hasJoinedRestoredFounder) {
+                retire();
+            }
+        });
     }
 
     /** Returns the program that runs; null if none does. */

@@ -191,6 +191,12 @@ final class LifecycleProgram {
                         node -> !node.isStopping() && NodeInternals.status(node).isLeader());
     }
 
+    /** Returns the cluster id with which a plain node has begun, once it has opened its directory. */
+    Optional<String> plainCluster() {
+        return Optional.ofNullable(groups.get(PLAIN))
+                .map(group -> NodeInternals.data(group.node()).birth().cluster());
+    }
+
     /** Returns the catalog as far as this process has applied it; null if it has none. */
     Catalog.State catalog() {
         return catalog;
