@@ -126,7 +126,8 @@ final class LifecycleHost implements SimMachine {
         if (jvm != null || !(isInstalled || hasReturned) || isHeld || now() < downUntilNanos) {
             return;
         }
-        note(() -> contact == null ? "starts" : "starts with --join " + contact);
+        NodeId join = contact;
+        note(() -> join == null ? "starts" : "starts with --join " + join);
         SimJvm own = new SimJvm(this, run.eventQueue(), volume, random);
         LifecycleProgram started = new LifecycleProgram(run, this);
         jvm = own;
