@@ -32,13 +32,14 @@ public final class InliningLimits {
 
     static final String DIRECTIVE = """
         [{match: "io/raftlite/*.*", c2: {inline: [
-          "-io/raftlite/node/kv/KeyValueMachine.apply", "-io/raftlite/node/kv/CopyOnWriteTree.put",
+          "-io/raftlite/node/kv/KeyValueMachine.apply", "-io/raftlite/node/kv/ItemTree.put",
           "-io/raftlite/Raft.ready", "-io/raftlite/Server.status", "-io/raftlite/Replication.*", "-io/raftlite/Outbox.*",
           "-io/raftlite/ServerLogger.*", "-io/raftlite/replica/Replica.doFlush", "-io/raftlite/replica/ReadyDispatcher.*",
           "-io/raftlite/replica/ApplyQueue.*", "-io/raftlite/replica/CommitLogger.*", "-io/raftlite/driver/*.*",
           "-io/raftlite/node/engine/Engine.publish*", "-io/raftlite/node/engine/GroupScheduler.*", "-io/raftlite/node/host/*.*",
           "-io/raftlite/node/storage/Log*.*", "-io/raftlite/node/storage/WriteAheadLog.*", "-io/raftlite/node/storage/File*.*",
-          "-io/raftlite/http/link/*Link*.*", "-io/raftlite/protocol/RecordJson.*", "-*$$Lambda*.run",
+          "-io/raftlite/http/link/InboundLink*.*", "-io/raftlite/http/link/OutboundLink*.*",
+          "-io/raftlite/protocol/RecordJson.*", "-*$$Lambda*.run",
           "-org/*.*", "-ch/*.*", "-com/*.*", "-io/undertow/*.*", "-sun/*.*", "-java/net/*.*", "-java/util/stream/*.*",
           "-java/util/Tree*.*", "-java/util/concurrent/Thread*.*", "-java/util/concurrent/Sched*.*",
           "-java/util/concurrent/Exec*.*"]}},

@@ -1,6 +1,7 @@
 package io.raftlite.node.kv;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,12 @@ public interface ChangeListener {
      * @param keyAt the position of the key in {@code command}
      * @param equalsAt the position of the {@code =}; the value is the rest after it
      */
-    default void set(long index, String key, String value, ByteBuffer command, int keyAt, int equalsAt) {
-        changed(index, key, value);
+    default void set(long index, ByteBuffer command, int keyAt, int equalsAt) {
+        changed(index, text(command, keyAt, equalsAt), text(command, equalsAt + 1, command.limit()));
+    }
+
+    private static String text(ByteBuffer command, int start, int end) {
+        return StandardCharsets.UTF_8.decode(command.slice(start, end - start)).toString();
     }
 
     /** Returns false once the listener has given up on the current command, whose other changes may then be skipped. */

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -192,9 +191,14 @@ public final class KeyValueMachine implements StateMachine {
 
     /**
      * Captures the store in constant time, and returns a function that measures the keys with a prefix, in bytes of memory.
-     * It may run on any thread.
+     * It may run on any thread. Nothing releases the captured state, so all later writes allocate.
      */
     public ToLongFunction<String> sizes() {
+        return captureSizes()::bytes;
+    }
+
+    /** Captures the store in constant time, to measure it on any thread. */
+    public PrefixSizes captureSizes() {
         return keys.sizes();
     }
 
@@ -203,9 +207,13 @@ public final class KeyValueMachine implements StateMachine {
         return keys.size();
     }
 
-    /** Returns the approximate memory of the keys and values, including those of a backup being loaded. */
+    /**
+     * Returns the memory that counts against the store's limit, with a backup being loaded: the larger of the {@link MemoryFootprint}
+     * and the heap that the keys take here. It differs between members, so no command may depend on it.
+     */
     public long heldBytes() {
-        return keys.bytes() + load.values().bytes();
+        ItemTree loaded = load.values();
+        return Math.max(keys.footprint() + loaded.footprint(), keys.heapBytes() + loaded.heapBytes());
     }
 
     /** Returns the number of leases, including those of keys with a TTL. */
@@ -292,7 +300,7 @@ public final class KeyValueMachine implements StateMachine {
             case Query.GET ->
                 get(StandardCharsets.UTF_8.decode(query).toString()).encode();
             case Query.LIST -> list(query, any -> true).encode();
-            case Query.LIST_OF_LEASES -> list(query, Value::isOfLease).encode();
+            case Query.LIST_OF_LEASES -> list(query, PackedItem::isOfLease).encode();
             case Query.LOAD -> ok(load.id()).encode();
             case Query.WAITER -> waiter(query).encode();
             case Query.SAME_WAITERS -> sameWaiters(query).encode();
@@ -351,15 +359,15 @@ public final class KeyValueMachine implements StateMachine {
         if (!keys.isWaiter(key, prefix)) {
             return new Reply(Reply.Outcome.NOT_FOUND, "", 0);
         }
-        Iterator<Item<String, Value>> queue = keys.from(StoreTransaction.appendedKey(prefix, 0));
+        Iterator<byte[]> queue = keys.from(StoreTransaction.appendedKey(prefix, 0));
         long ahead = 0;
-        for (Item<String, Value> next = queue.next();
-                ahead < Query.MAX_AHEAD && !next.key().equals(key);
-                next = queue.next()) {
-            ahead += StoreTransaction.isAppended(next.key(), prefix)
-                            && next.value().isOfLease()
-                    ? 1
-                    : 0;
+        while (ahead < Query.MAX_AHEAD) {
+            byte[] item = queue.next();
+            String next = PackedItem.key(item);
+            if (next.equals(key)) {
+                break;
+            }
+            ahead += StoreTransaction.isAppended(next, prefix) && PackedItem.isOfLease(item) ? 1 : 0;
         }
         return new Reply(Reply.Outcome.OK, keys.waiterBefore(key, prefix).orElse(""), ahead);
     }
@@ -383,7 +391,7 @@ public final class KeyValueMachine implements StateMachine {
         if (restoring) {
             throw new IllegalStateException("the store is incomplete, because a snapshot could not be read");
         }
-        return new StoreSnapshot(keys.capture(), load.copy(), level);
+        return new StoreSnapshot(keys.capture(), load, level);
     }
 
     @Override
@@ -428,31 +436,32 @@ public final class KeyValueMachine implements StateMachine {
         StoreReplacement.apply(content, index, keys, accepted);
     }
 
-    private Listing list(ByteBuffer query, Predicate<Value> wanted) {
+    private Listing list(ByteBuffer query, Predicate<byte[]> wanted) {
         int limit = query.getInt();
         String prefix = BinaryFields.readText(query);
         String after = StandardCharsets.UTF_8.decode(query).toString();
 
-        Iterator<Item<String, Value>> found = keys.from(after.compareTo(prefix) < 0 ? prefix : after);
+        Iterator<byte[]> found = keys.from(after.compareTo(prefix) < 0 ? prefix : after);
         List<Listing.Item> items = new ArrayList<>();
         long bytes = 0;
         while (found.hasNext()) {
-            Item<String, Value> item = found.next();
-            if (item.key().equals(after) && !after.isEmpty()) {
+            byte[] item = found.next();
+            String key = PackedItem.key(item);
+            if (key.equals(after) && !after.isEmpty()) {
                 continue;
             }
-            if (!item.key().startsWith(prefix)) {
+            if (!key.startsWith(prefix)) {
                 break;
             }
-            if (!wanted.test(item.value())) {
+            if (!wanted.test(item)) {
                 continue;
             }
-            bytes += item.key().length() + item.value().text().length();
+            String text = PackedItem.text(item);
+            bytes += key.length() + text.length();
             if (items.size() == limit || (bytes > MAX_LISTING_BYTES && !items.isEmpty())) {
                 return new Listing(items, true);
             }
-            items.add(new Listing.Item(
-                    item.key(), item.value().text(), item.value().version()));
+            items.add(new Listing.Item(key, text, PackedItem.version(item)));
         }
         return new Listing(items, false);
     }

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,13 +8,12 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of a store with their values, and the leases to which some of them belong. Reports every change. */
 final class Keyspace {
     private final ChangeListener changes;
-    private CopyOnWriteTree<String, Value> values = Value.tree();
+    private ItemTree items = new ItemTree();
     private Leases leases = new Leases();
     private long restoreIndex;
 
@@ -25,12 +23,17 @@ final class Keyspace {
 
     @Nullable
     Value get(String key) {
-        return values.get(key);
+        byte[] item = item(key);
+        return item == null ? null : PackedItem.value(item);
     }
 
-    /** Iterates over the keys from {@code first} on, sorted. */
-    Iterator<Item<String, Value>> from(String first) {
-        return values.from(first);
+    private byte @Nullable [] item(String key) {
+        return items.get(PackedItem.probe(key));
+    }
+
+    /** Iterates over the {@linkplain PackedItem items} from the key {@code first} on; valid until the next change. */
+    Iterator<byte[]> from(String first) {
+        return items.from(PackedItem.probe(first));
     }
 
     /**
@@ -49,13 +52,14 @@ final class Keyspace {
     }
 
     private Optional<String> before(String key, String prefix, Predicate<String> wanted) {
-        String first = StoreTransaction.appendedKey(prefix, 0);
-        String before = values.before(key);
-        while (before != null && before.compareTo(first) >= 0) {
-            if (wanted.test(before)) {
-                return Optional.of(before);
+        byte[] first = PackedItem.probe(StoreTransaction.appendedKey(prefix, 0));
+        byte[] before = items.before(PackedItem.probe(key));
+        while (before != null && KeyOrder.compare(before, first) >= 0) {
+            String name = PackedItem.key(before);
+            if (wanted.test(name)) {
+                return Optional.of(name);
             }
-            before = values.before(before);
+            before = items.before(before);
         }
         return Optional.empty();
     }
@@ -65,30 +69,45 @@ final class Keyspace {
      * remove another key, and the lock would never be free.
      */
     boolean isWaiter(String key, String prefix) {
-        Value value = StoreTransaction.isAppended(key, prefix) ? values.get(key) : null;
-        return value != null && value.isOfLease();
+        byte[] item = StoreTransaction.isAppended(key, prefix) ? item(key) : null;
+        return item != null && PackedItem.isOfLease(item);
     }
 
     long size() {
-        return values.size();
+        return items.size();
     }
 
-    /** Returns the approximate memory of all keys, values and leases. */
-    long bytes() {
-        return values.bytes() + leases.bytes();
+    /** Returns the {@link MemoryFootprint} of all keys, values and leases. */
+    long footprint() {
+        return items.footprint() + leases.footprint();
     }
 
-    /** Returns the approximate memory of the leases and their keys. */
-    long bytesOfLeases() {
-        return leases.bytes() + leasedValues().bytes();
+    /** Returns the memory that they take at this member. */
+    long heapBytes() {
+        return items.heapBytes() + leases.heapBytes();
     }
 
-    private CopyOnWriteTree<String, Value> leasedValues() {
-        CopyOnWriteTree<String, Value> leased = Value.tree();
-        for (String key : leases.allKeys()) {
-            leased.put(key, Objects.requireNonNull(values.get(key), "a lease has a key that does not exist"));
-        }
-        return leased;
+    /** Returns the footprint of the leases and their keys. */
+    long footprintOfLeases() {
+        return leases.footprint()
+                + leases.allKeys().stream()
+                        .mapToLong(key -> PackedItem.footprint(leasedItem(key)))
+                        .sum();
+    }
+
+    /** Returns the footprint of the key of another item if it belongs to a lease here; else 0. */
+    long footprintIfLeased(byte[] other) {
+        byte[] item = leased(other);
+        return item == null ? 0 : PackedItem.footprint(item);
+    }
+
+    private byte @Nullable [] leased(byte[] wanted) {
+        byte[] item = leases.keys() == 0 ? null : items.get(wanted);
+        return item == null || PackedItem.lease(item) == 0 ? null : item;
+    }
+
+    private byte[] leasedItem(String key) {
+        return Objects.requireNonNull(item(key), "a lease has a key that does not exist");
     }
 
     Leases leases() {
@@ -97,7 +116,7 @@ final class Keyspace {
 
     /** Sets a key, which then belongs to {@code lease}, or to none if that is 0. */
     void put(long index, String key, String text, long lease) {
-        detach(key);
+        detach(PackedItem.probe(key));
         if (lease != 0) {
             leases.attach(lease, key);
         }
@@ -107,30 +126,30 @@ final class Keyspace {
     /** Executes a {@link Command#plainSetting}. */
     void set(long index, ByteBuffer command, int equalsAt) throws CharacterCodingException {
         int keyAt = command.position() + Command.PLAIN_SET_BYTES;
-        String key = Utf8.decode(command, keyAt, equalsAt);
-        String text = Utf8.decode(command, equalsAt + 1, command.limit());
-        detach(key);
-        values.put(key, new Value(text, index));
-        changes.set(index, key, text, command, keyAt, equalsAt);
+        byte[] item = PackedItem.ofSetting(command, keyAt, equalsAt, index);
+        detach(item);
+        items.put(item);
+        changes.set(index, command, keyAt, equalsAt);
     }
 
-    private void detach(String key) {
-        Value old = leases.keys() == 0 ? null : values.get(key);
-        if (old != null && old.lease() != 0) {
-            leases.detach(old.lease(), key);
+    private void detach(byte[] wanted) {
+        byte[] old = leased(wanted);
+        if (old != null) {
+            leases.detach(PackedItem.lease(old), PackedItem.key(old));
         }
     }
 
     /** Changes the value of a key, which stays with its lease. */
     void change(long index, String key, String text, long lease) {
-        values.put(key, new Value(text, index, lease));
+        items.put(PackedItem.of(key, new Value(text, index, lease)));
         changes.changed(index, key, text);
     }
 
     /** Removes a key, and returns whether it existed. */
     boolean remove(long index, String key) {
-        detach(key);
-        boolean existed = values.remove(key);
+        byte[] wanted = PackedItem.probe(key);
+        detach(wanted);
+        boolean existed = items.remove(wanted) != null;
         if (existed) {
             changes.changed(index, key, null);
         }
@@ -141,7 +160,7 @@ final class Keyspace {
     int end(long index, long lease) {
         var keys = leases.end(lease);
         for (String key : keys) {
-            values.remove(key);
+            items.remove(PackedItem.probe(key));
             changes.changed(index, key, null);
         }
         return keys.size();
@@ -155,20 +174,16 @@ final class Keyspace {
     }
 
     /** Replaces all keys by those of a backup, which belong to no lease. */
-    void replace(CopyOnWriteTree<String, Value> other, long index) {
-        CopyOnWriteTree<Long, Leases.Lease> open = leases.capture();
-        leases = new Leases();
-        // Keep only the leases of clients. The lease of a key with its own TTL has a negative id, and goes with the
-        // key.
-        open.from(1L).forEachRemaining(lease -> leases.put(lease.value()));
-        report(walk(values), walk(other), index, false);
-        values = other;
+    void replace(ItemTree other, long index) {
+        leases = leases.withoutKeys();
+        report(walk(other), index, false);
+        items = other;
         restoreIndex = index;
     }
 
     /** Replaces the keys without a lease by those of a backup. A key that the backup has too loses its lease. */
-    void replaceBesideLeases(CopyOnWriteTree<String, Value> other, long index) {
-        report(walk(values), walk(other), index, true);
+    void replaceBesideLeases(ItemTree other, long index) {
+        report(walk(other), index, true);
         keepLeased(other);
         restoreIndex = index;
     }
@@ -177,13 +192,10 @@ final class Keyspace {
      * Like {@link #replaceBesideLeases}, but frees the old keys before it loads the new ones. So it reads the backup
      * twice: {@code compared} to report the changes, and {@code read} to build the tree.
      */
-    void replaceInPlace(Walk<IOException> compared, long count, CopyOnWriteTree.Source<String, Value> read, long index)
-            throws IOException {
-        report(walk(values), compared, index, true);
-        values = leasedValues();
-        CopyOnWriteTree<String, Value> other = Value.tree();
-        other.fill(count, read);
-        keepLeased(other);
+    void replaceInPlace(StoreFormat.Reader compared, StoreFormat.Reader read, long index) throws IOException {
+        report(compared::next, index, true);
+        keepLeased(new ItemTree());
+        keepLeased(read.readAll());
         restoreIndex = index;
     }
 
@@ -192,44 +204,46 @@ final class Keyspace {
         return restoreIndex;
     }
 
-    private void keepLeased(CopyOnWriteTree<String, Value> other) {
+    /** Continues with another tree, to which it adds the leased keys that are not there. */
+    private void keepLeased(ItemTree other) {
         for (String key : leases.allKeys()) {
-            if (other.get(key) == null) {
-                other.put(key, Objects.requireNonNull(values.get(key), "a lease has a key that does not exist"));
+            byte[] item = leasedItem(key);
+            if (other.get(item) == null) {
+                // The other tree may overwrite its items while a view of this tree is open.
+                other.put(item.clone());
             } else {
-                detach(key);
+                detach(item);
             }
         }
-        values = other;
+        items = other;
     }
 
-    /** A sorted iterator over keys and values that may throw. */
-    interface Walk<E extends Exception> {
-        /** Returns null after the last key. */
-        @Nullable
-        Item<String, Value> next() throws E;
+    /** A sorted iterator over items that may throw. */
+    private interface Walk<E extends Exception> {
+        /** Returns null after the last item. */
+        byte @Nullable [] next() throws E;
     }
 
-    private static Walk<RuntimeException> walk(CopyOnWriteTree<String, Value> tree) {
-        Iterator<Item<String, Value>> items = tree.iterator();
-        return () -> items.hasNext() ? items.next() : null;
+    private static Walk<RuntimeException> walk(ItemTree tree) {
+        Iterator<byte[]> all = tree.iterator();
+        return () -> all.hasNext() ? all.next() : null;
     }
 
-    /** Reports only the keys that differ between two stores, because a backup leaves most values as they were. */
-    private <E extends Exception> void report(
-            Walk<RuntimeException> before, Walk<E> after, long index, boolean keepsLeased) throws E {
-        Item<String, Value> old = before.next();
-        Item<String, Value> now = after.next();
+    /** Reports only the keys that differ in another store, because a backup leaves most values as they were. */
+    private <E extends Exception> void report(Walk<E> after, long index, boolean keepsLeased) throws E {
+        Walk<RuntimeException> before = walk(items);
+        byte[] old = before.next();
+        byte[] now = after.next();
         while (changes.wantsMore()) {
-            if (old != null && (now == null || old.key().compareTo(now.key()) < 0)) {
-                if (!keepsLeased || old.value().lease() == 0) {
-                    changes.changed(index, old.key(), null);
+            if (old != null && (now == null || KeyOrder.compare(old, now) < 0)) {
+                if (!keepsLeased || PackedItem.lease(old) == 0) {
+                    changes.changed(index, PackedItem.key(old), null);
                 }
                 old = before.next();
             } else if (now != null) {
-                Value same = old != null && old.key().equals(now.key()) ? old.value() : null;
-                if (same == null || !same.text().equals(now.value().text())) {
-                    changes.changed(index, now.key(), now.value().text());
+                byte[] same = old != null && KeyOrder.compare(old, now) == 0 ? old : null;
+                if (same == null || !PackedItem.haveSameValue(same, now)) {
+                    changes.changed(index, PackedItem.key(now), PackedItem.text(now));
                 }
                 old = same == null ? old : before.next();
                 now = after.next();
@@ -239,44 +253,26 @@ final class Keyspace {
         }
     }
 
-    /** Returns a function that measures the keys with a prefix as they are now, in bytes of memory. */
-    ToLongFunction<String> sizes() {
-        CopyOnWriteTree<String, Value> copy = values.copy();
-        return prefix -> {
-            long bytes = 0;
-            for (Iterator<Item<String, Value>> items = copy.from(prefix); items.hasNext(); ) {
-                Item<String, Value> item = items.next();
-                if (!item.key().startsWith(prefix)) {
-                    break;
-                }
-                bytes += MemoryFootprint.ofKey(item.key())
-                        + MemoryFootprint.of(item.value().text());
-            }
-            return bytes;
-        };
+    PrefixSizes sizes() {
+        return new PrefixSizes(items.view());
     }
 
-    /** The keys and leases at one moment, until {@link CopyOnWriteTree.View#release}. */
-    record Captured(
-            CopyOnWriteTree<String, Value> values,
-            long leasedKeys,
-            CopyOnWriteTree<Long, Leases.Lease> leases,
-            Runnable release) {}
+    /** The keys and leases at one moment, until both views are closed. */
+    record Captured(TreeView items, long leasedKeys, TreeView leases) {}
 
     /** Captures the keys and leases in constant time, because all commands wait meanwhile. */
     Captured capture() {
-        CopyOnWriteTree.View<String, Value> view = values.view();
-        return new Captured(view.map(), leases.keys(), leases.capture(), view.release());
+        return new Captured(items.view(), leases.keys(), leases.capture());
     }
 
     /** Reads the keys without a lease from a snapshot. */
     void readStore(DataInputStream in) throws IOException {
-        values = StoreFormat.read(in);
+        items = StoreFormat.read(in);
     }
 
     /** Adds a leased key from a snapshot, without reporting a change. */
     void restore(String key, Value value) {
         leases.attach(value.lease(), key);
-        values.put(key, value);
+        items.put(PackedItem.of(key, value));
     }
 }

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,7 +20,7 @@ final class LeaseFormat {
 
     static void write(Keyspace.Captured captured, DataOutputStream out) throws IOException {
         List<Leases.Lease> sorted = new ArrayList<>();
-        captured.leases().forEach(lease -> sorted.add(lease.value()));
+        captured.leases().forEach(lease -> sorted.add(Leases.Lease.of(lease)));
         sorted.sort(Leases.BY_END);
         out.writeInt(sorted.size());
         for (Leases.Lease lease : sorted) {
@@ -33,10 +32,10 @@ final class LeaseFormat {
         if (captured.leasedKeys() == 0) {
             return;
         }
-        for (Item<String, Value> item : captured.values()) {
-            if (item.value().lease() != 0) {
-                StoreFormat.writeItem(item, out);
-                out.writeLong(item.value().lease());
+        for (byte[] item : captured.items()) {
+            if (PackedItem.lease(item) != 0) {
+                PackedItem.write(item, out);
+                out.writeLong(PackedItem.lease(item));
             }
         }
     }
@@ -46,12 +45,13 @@ final class LeaseFormat {
             keys.leases().put(new Leases.Lease(in.readLong(), in.readLong(), in.readLong()));
         }
         for (long left = in.readLong(); left > 0; left--) {
-            Item<String, Value> item = StoreFormat.readItem(in);
+            byte[] item = StoreFormat.readItem(in);
+            String key = PackedItem.key(item);
             long lease = in.readLong();
             if (!keys.leases().has(lease)) {
-                throw new IOException("the key '" + item.key() + "' belongs to a lease that does not exist");
+                throw new IOException("the key '" + key + "' belongs to a lease that does not exist");
             }
-            keys.restore(item.key(), new Value(item.value().text(), item.value().version(), lease));
+            keys.restore(key, new Value(PackedItem.text(item), PackedItem.version(item), lease));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,6 +25,19 @@ import org.jspecify.annotations.Nullable;
 final class Leases {
     /** @param endMillis when the lease expires if it is not renewed */
     record Lease(long id, long ttlMillis, long endMillis) {
+        static Lease of(byte[] item) {
+            ByteBuffer fields = PackedItem.content(item);
+            return new Lease(fields.getLong(), fields.getLong(), fields.getLong());
+        }
+
+        /** Returns an item with the id as its key, because an {@link ItemTree} can be captured in constant time. */
+        private byte[] packed() {
+            byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(id).array();
+            ByteBuffer times =
+                    ByteBuffer.allocate(2 * Long.BYTES).putLong(ttlMillis).putLong(endMillis);
+            return PackedItem.of(key, times.array(), 0, 0);
+        }
+
         long renewedMillis() {
             return endMillis - ttlMillis;
         }
@@ -35,15 +49,16 @@ final class Leases {
     /** The next expiry time while there is no lease. */
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The approximate memory of a lease with its entries in the tables and the queue, and of a key in its set. */
+    /** The approximate memory of a lease with its entries in the tables and the queue, and of a key in its set. Both are part of the {@link MemoryFootprint}. */
     private static final int LEASE_BYTES = 288;
 
     private static final int KEY_BYTES = 48;
 
-    private final CopyOnWriteTree<Long, Lease> present = new CopyOnWriteTree<>(id -> 0, lease -> 0);
+    private final ItemTree present = new ItemTree();
     private final Map<Long, NavigableSet<String>> keysById = new HashMap<>();
     private final NavigableSet<Lease> queue = new TreeSet<>(BY_END);
     private long keys;
+    private long nameBytes;
     private long nextEndMillis = NEVER;
 
     /** Adds a lease, or renews it with another TTL. */
@@ -52,15 +67,24 @@ final class Leases {
     }
 
     void put(Lease lease) {
-        Lease before = present.get(lease.id);
+        Lease before = get(lease.id);
         if (before == null) {
             keysById.put(lease.id, new TreeSet<>());
         } else {
             queue.remove(before);
         }
-        present.put(lease.id, lease);
+        present.put(lease.packed());
         queue.add(lease);
         noteNextEnd();
+    }
+
+    private @Nullable Lease get(long id) {
+        byte[] item = present.get(probe(id));
+        return item == null ? null : Lease.of(item);
+    }
+
+    private static byte[] probe(long id) {
+        return new Lease(id, 0, 0).packed();
     }
 
     private void noteNextEnd() {
@@ -69,7 +93,7 @@ final class Leases {
 
     /** Returns whether the lease exists, and was renewed. */
     boolean renew(long id, long nowMillis) {
-        Lease lease = present.get(id);
+        Lease lease = get(id);
         if (lease == null || isOfOneKey(id)) {
             return false;
         }
@@ -102,7 +126,7 @@ final class Leases {
     Stream<Lease> unusedSince(long timeMillis) {
         return keysById.entrySet().stream()
                 .filter(held -> held.getValue().isEmpty())
-                .map(held -> existing(present.get(held.getKey())))
+                .map(held -> existing(get(held.getKey())))
                 .filter(lease -> lease.renewedMillis() <= timeMillis);
     }
 
@@ -127,9 +151,9 @@ final class Leases {
         if (held == null) {
             return List.of();
         }
-        queue.remove(existing(present.get(id)));
-        present.remove(id);
+        queue.remove(Lease.of(existing(present.remove(probe(id)))));
         keys -= held.size();
+        held.forEach(key -> nameBytes -= MemoryFootprint.ofString(key));
         noteNextEnd();
         return held;
     }
@@ -137,6 +161,7 @@ final class Leases {
     void attach(long id, String key) {
         existing(keysById.get(id)).add(key);
         keys++;
+        nameBytes += MemoryFootprint.ofString(key);
     }
 
     private static <T> T existing(@Nullable T lease) {
@@ -146,6 +171,7 @@ final class Leases {
     void detach(long id, String key) {
         existing(keysById.get(id)).remove(key);
         keys--;
+        nameBytes -= MemoryFootprint.ofString(key);
         if (isOfOneKey(id)) {
             end(id);
         }
@@ -165,12 +191,24 @@ final class Leases {
         return keysById.values().stream().flatMap(Collection::stream).toList();
     }
 
-    /** Returns all leases as they are now, in constant time. */
-    CopyOnWriteTree<Long, Lease> capture() {
-        return present.copy();
+    /** Returns all leases as they are now, in constant time; see {@link Lease#of}. */
+    TreeView capture() {
+        return present.view();
     }
 
-    long bytes() {
+    /** Returns the leases that clients have opened, without their keys. */
+    Leases withoutKeys() {
+        Leases empty = new Leases();
+        queue.stream().filter(lease -> !isOfOneKey(lease.id)).forEach(empty::put);
+        return empty;
+    }
+
+    long footprint() {
         return keysById.size() * (long) LEASE_BYTES + keys * KEY_BYTES;
+    }
+
+    /** Returns the memory at this member, where the name of a key is a copy of that in the tree. */
+    long heapBytes() {
+        return footprint() + nameBytes;
     }
 }

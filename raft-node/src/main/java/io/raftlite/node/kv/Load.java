@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -37,9 +36,9 @@ public final class Load {
 
     /** A part of a backup's keys, which one command loads. */
     public static final class Batch {
-        private final CopyOnWriteTree<String, Value> values;
+        private final ItemTree values;
 
-        private Batch(CopyOnWriteTree<String, Value> values) {
+        private Batch(ItemTree values) {
             this.values = values;
         }
 
@@ -63,7 +62,7 @@ public final class Load {
     public static ByteBuffer batch(long id, Batch batch) {
         return BinaryFields.of(BATCH, out -> {
             out.writeLong(id);
-            StoreFormat.write(batch.values, 0, out);
+            StoreFormat.write(batch.values, batch.count(), out);
         });
     }
 
@@ -123,7 +122,7 @@ public final class Load {
     /** Reads a store key by key. */
     public static final class Reader {
         private final DataInputStream in;
-        private @Nullable Item<String, Value> read;
+        private byte @Nullable [] read;
         private long left;
 
         private Reader(DataInputStream in, long count) {
@@ -136,9 +135,9 @@ public final class Load {
          * comes alone: together with others it might exceed the size of a command.
          */
         public Batch next(long maxBytes) throws IOException {
-            CopyOnWriteTree<String, Value> values = Value.tree();
+            ItemTree values = new ItemTree();
             for (long bytes = 0; left > 0 && bytes < maxBytes; left--) {
-                Item<String, Value> item = read == null ? StoreFormat.readItem(in) : read;
+                byte[] item = read == null ? StoreFormat.readItem(in) : read;
                 read = null;
                 long size = StoreFormat.sizeBytes(item);
                 if (bytes > 0 && size >= maxBytes) {
@@ -146,7 +145,7 @@ public final class Load {
                     break;
                 }
                 bytes += size;
-                values.put(item.key(), item.value());
+                values.put(item);
             }
             return new Batch(values);
         }
@@ -159,15 +158,11 @@ public final class Load {
     }
 
     /** The current load: its id, and its keys so far. */
-    record State(long id, CopyOnWriteTree<String, Value> values) {
+    record State(long id, ItemTree values) {
         static final long NO_ID = 0;
 
         static State none() {
-            return new State(NO_ID, Value.tree());
-        }
-
-        State copy() {
-            return new State(id, values.copy());
+            return new State(NO_ID, new ItemTree());
         }
     }
 
@@ -187,7 +182,7 @@ public final class Load {
                 throw new IllegalArgumentException("no load has the id " + State.NO_ID);
             }
             if (kind == BATCH) {
-                add(in, 0, Value.tree());
+                add(in, 0, new ItemTree());
             } else if (isEnd(kind)) {
                 in.getLong();
             } else if (kind != BEGIN) {
@@ -215,7 +210,7 @@ public final class Load {
         command.getInt();
         byte kind = command.get();
         if (kind == BEGIN) {
-            return new Effect(new State(index, Value.tree()), Reply.Outcome.OK);
+            return new Effect(new State(index, new ItemTree()), Reply.Outcome.OK);
         }
         if (kind != BATCH && !isEnd(kind)) {
             throw unknown(kind);
@@ -242,18 +237,16 @@ public final class Load {
         return new Effect(State.none(), Reply.Outcome.OK);
     }
 
-    private static void add(ByteBuffer batch, long index, CopyOnWriteTree<String, Value> to) {
+    private static void add(ByteBuffer batch, long index, ItemTree to) {
         byte[] bytes = new byte[batch.remaining()];
         batch.get(bytes);
         ByteArrayInputStream content = new ByteArrayInputStream(bytes);
         try {
-            CopyOnWriteTree<String, Value> values = StoreFormat.read(new DataInputStream(content));
+            ItemTree values = new StoreFormat.Reader(new DataInputStream(content), index).readAll();
             if (content.available() > 0) {
                 throw new IOException("there are more bytes after the end of the store");
             }
-            for (Item<String, Value> item : values) {
-                to.put(item.key(), new Value(item.value().text(), index));
-            }
+            values.forEach(to::put);
         } catch (IOException damaged) {
             throw new UncheckedIOException("a batch of a load is damaged", damaged);
         }

@@ -1,13 +1,16 @@
 package io.raftlite.node.kv;
 
 /**
- * Estimates the memory of a key with its value, for a 64-bit JVM with a heap below 32 GiB.
+ * Estimates memory, for a 64-bit JVM with a heap below 32 GiB.
  *
- * <p>The result depends only on the texts, so it is the same on every node.
+ * <p>The <i>footprint</i> of a key and its value is what they took in release 1.5, as strings. It depends only on the texts, and
+ * decides inside {@code apply} whether a restore fits. So it must never change: members of two releases would decide differently.
  */
 final class MemoryFootprint {
-    /** The overhead of one key: two strings with their arrays, the value, its cell and its node in the tree. */
     private static final int ITEM_BYTES = 168;
+
+    private static final int ARRAY_HEADER_BYTES = 16;
+    private static final int STRING_BYTES = 24;
 
     /** How many characters of a string are sampled. Not all are checked, because this runs for every command. */
     private static final int SAMPLES = 16;
@@ -19,20 +22,41 @@ final class MemoryFootprint {
 
     private MemoryFootprint() {}
 
-    /** Returns the size of a key and of everything else that does not depend on its value. */
+    /** Returns the footprint of a key without its value. */
     static long ofKey(String key) {
         return ITEM_BYTES + of(key);
     }
 
-    /** Returns the size of a string's characters: two bytes each, unless all are in Latin-1. */
+    /** Returns the footprint of a string's characters: two bytes each, unless all are in Latin-1. */
     static long of(String text) {
-        long bytes = isWide(text) ? 2L * text.length() : text.length();
+        return inRegions(isWide(text) ? 2L * text.length() : text.length());
+    }
+
+    /** Returns the footprint of a key and a value in ASCII. */
+    static long ofAscii(int keyLength, int valueLength) {
+        return ITEM_BYTES + inRegions(keyLength) + inRegions(valueLength);
+    }
+
+    /** Returns the heap that a string really takes. */
+    static long ofString(String text) {
+        return STRING_BYTES + ARRAY_HEADER_BYTES + of(text);
+    }
+
+    /** Returns the heap that an array with a {@link #paddedLength} really takes. */
+    static long ofArray(byte[] array) {
+        return inRegions((long) ARRAY_HEADER_BYTES + array.length);
+    }
+
+    /** Returns the length of the longest array that takes no more heap than one of this length. */
+    static int paddedLength(int length) {
+        return (length + Long.BYTES - 1) & -Long.BYTES;
+    }
+
+    private static long inRegions(long bytes) {
         return bytes <= REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 
-    /**
-     * Samples a string for characters beyond Latin-1. It may miss a few; the reserve in the store's limit covers that.
-     */
+    /** Samples a string for characters beyond Latin-1. It may miss a few. */
     private static boolean isWide(String text) {
         int step = text.length() / SAMPLES + 1;
         for (int i = 0; i < text.length(); i += step) {

@@ -1,11 +1,10 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The format of a store in snapshots and backups. All numbers are big-endian:
@@ -25,15 +24,15 @@ final class StoreFormat {
     private StoreFormat() {}
 
     /**
-     * Writes the keys that belong to no lease.
+     * Writes the items that belong to no lease.
      *
-     * @param leased the number of the other keys
+     * @param count the number of those items
      */
-    static void write(CopyOnWriteTree<String, Value> values, long leased, DataOutputStream out) throws IOException {
-        writeHeader(values.size() - leased, out);
-        for (Item<String, Value> item : values) {
-            if (item.value().lease() == 0) {
-                writeItem(item, out);
+    static void write(Iterable<byte[]> items, long count, DataOutputStream out) throws IOException {
+        writeHeader(count, out);
+        for (byte[] item : items) {
+            if (PackedItem.lease(item) == 0) {
+                PackedItem.write(item, out);
             }
         }
     }
@@ -42,12 +41,6 @@ final class StoreFormat {
         out.writeInt(MAGIC);
         out.writeByte(FORMAT);
         out.writeLong(keys);
-    }
-
-    static void writeItem(Item<String, Value> item, DataOutputStream out) throws IOException {
-        BinaryFields.writeText(item.key(), out);
-        BinaryFields.writeText(item.value().text(), out);
-        out.writeLong(item.value().version());
     }
 
     /** Reads the header, and returns the number of keys. */
@@ -67,39 +60,79 @@ final class StoreFormat {
         return count;
     }
 
-    static Item<String, Value> readItem(DataInputStream in) throws IOException {
-        String key = readText(in);
-        String text = readText(in);
-        return new Item<>(key, new Value(text, in.readLong()));
+    static byte[] readItem(DataInputStream in) throws IOException {
+        try {
+            byte[] key = new byte[readLength(in)];
+            in.readFully(key);
+            return PackedItem.read(key, readLength(in), in);
+        } catch (EOFException cut) {
+            throw new EOFException("the store is incomplete");
+        }
     }
 
-    /** Returns the size of a key and its value in this format. */
-    static long sizeBytes(Item<String, Value> item) {
-        return 2L * Integer.BYTES
-                + Long.BYTES
-                + sizeBytes(item.key())
-                + sizeBytes(item.value().text());
-    }
-
-    private static int sizeBytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
-    }
-
-    private static String readText(DataInputStream in) throws IOException {
+    private static int readLength(DataInputStream in) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > MAX_TEXT_BYTES) {
             throw new IOException("a text in the store has an invalid length: " + length);
         }
-        byte[] bytes = in.readNBytes(length);
-        if (bytes.length < length) {
-            throw new EOFException("the store is incomplete");
-        }
-        return new String(bytes, StandardCharsets.UTF_8);
+        return length;
     }
 
-    static CopyOnWriteTree<String, Value> read(DataInputStream in) throws IOException {
-        CopyOnWriteTree<String, Value> values = Value.tree();
-        values.fill(readHeader(in), () -> readItem(in));
-        return values;
+    /** Returns the size of an item in this format. */
+    static long sizeBytes(byte[] item) {
+        return 2L * Integer.BYTES + Long.BYTES + PackedItem.keyLength(item) + PackedItem.valueLength(item);
+    }
+
+    static ItemTree read(DataInputStream in) throws IOException {
+        return new Reader(in).readAll();
+    }
+
+    /** Reads the items of a store one by one, and checks their order. */
+    static final class Reader {
+        private final DataInputStream in;
+        private final long count;
+        private final long version;
+        private long taken;
+        private byte @Nullable [] last;
+
+        Reader(DataInputStream in) throws IOException {
+            this(in, 0);
+        }
+
+        /** @param version the version that all items get; with 0, they keep theirs */
+        Reader(DataInputStream in, long version) throws IOException {
+            this.in = in;
+            this.version = version;
+            this.count = readHeader(in);
+        }
+
+        long count() {
+            return count;
+        }
+
+        /** Returns null after the last item. */
+        byte @Nullable [] next() throws IOException {
+            if (taken == count) {
+                return null;
+            }
+            byte[] item = readItem(in);
+            if (last != null && KeyOrder.compare(last, item) >= 0) {
+                throw new IOException("the keys of the store are not in order, or one is there twice");
+            }
+            if (version != 0) {
+                PackedItem.setVersion(item, version);
+            }
+            taken++;
+            last = item;
+            return item;
+        }
+
+        ItemTree readAll() throws IOException {
+            ItemTree items = new ItemTree();
+            for (byte[] item = next(); item != null; item = next()) {
+                items.put(item);
+            }
+            return items;
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftlite.node.kv;
 
-import io.raftlite.node.kv.CopyOnWriteTree.Item;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -12,7 +11,6 @@ import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a backup into a store. Each member collects it in a file, and one command checks that file, drops the old keys, and reads
@@ -45,7 +43,12 @@ public final class StoreReplacement {
     }
 
     /** The number of keys in a backup, and the memory that they take. */
-    public record Size(long keys, long bytes) {}
+    public record Size(long keys, long footprint, long heapBytes) {
+        /** Returns the memory as {@link KeyValueMachine#heldBytes} counts it. */
+        public long bytes() {
+            return Math.max(footprint, heapBytes);
+        }
+    }
 
     private StoreReplacement() {}
 
@@ -81,7 +84,7 @@ public final class StoreReplacement {
         long count = StoreFormat.readHeader(in);
         StoreFormat.writeHeader(count, data);
         for (long i = 0; i < count; i++) {
-            StoreFormat.writeItem(StoreFormat.readItem(in), data);
+            PackedItem.write(StoreFormat.readItem(in), data);
         }
         data.writeLong(Load.State.none().id());
         StoreFormat.writeHeader(0, data);
@@ -90,19 +93,14 @@ public final class StoreReplacement {
 
     /** Returns the size after the replacement, where keys of a lease stay unless the backup has them. */
     private static Size measure(DataInputStream in, Keyspace keys) throws IOException {
-        Items items = new Items(in, 0);
-        long bytes = keys.bytesOfLeases();
-        String last = null;
-        for (Item<String, Value> item = items.next(); item != null; item = items.next()) {
-            if (last != null && last.compareTo(item.key()) >= 0) {
-                throw new IOException("the keys of the store are not in order, or one is there twice");
-            }
-            last = item.key();
-            Value old = keys.leases().keys() == 0 ? null : keys.get(last);
-            bytes += MemoryFootprint.of(item.value().text())
-                    + (old == null || old.lease() == 0 ? MemoryFootprint.ofKey(last) : -MemoryFootprint.of(old.text()));
+        StoreFormat.Reader items = new StoreFormat.Reader(in);
+        long footprint = keys.footprintOfLeases();
+        long heapBytes = footprint;
+        for (byte[] item = items.next(); item != null; item = items.next()) {
+            footprint += PackedItem.footprint(item) - keys.footprintIfLeased(item);
+            heapBytes += MemoryFootprint.ofArray(item) + ItemTree.SLOT_BYTES;
         }
-        return new Size(items.count, bytes);
+        return new Size(items.count(), footprint, heapBytes);
     }
 
     /**
@@ -123,48 +121,22 @@ public final class StoreReplacement {
             throw new NotEmptyException();
         }
         long maxBytes = in.readLong();
-        long bytes = measure(in, keys).bytes;
-        if (bytes > Math.max(maxBytes, keys.bytes())) {
-            throw new TooLargeException(bytes, maxBytes);
+        Size size = measure(in, keys);
+        // Only the footprint is the same at all members. The sender has checked the heap before the commit.
+        if (size.footprint > Math.max(maxBytes, keys.footprint())) {
+            throw new TooLargeException(size.footprint, maxBytes);
         }
-        accepted.accept(bytes);
+        accepted.accept(size.bytes());
         try {
-            Items compared = items(content, index);
-            Items read = items(content, index);
-            keys.replaceInPlace(compared, read.count, read::read, index);
+            keys.replaceInPlace(items(content, index), items(content, index), index);
         } catch (IOException failure) {
             throw new IllegalStateException("a backup that was checked cannot be read again", failure);
         }
     }
 
-    private static Items items(Supplier<InputStream> content, long index) throws IOException {
+    private static StoreFormat.Reader items(Supplier<InputStream> content, long index) throws IOException {
         DataInputStream in = new DataInputStream(content.get());
         in.skipNBytes(HEADER_BYTES);
-        return new Items(in, index);
-    }
-
-    /** Reads the keys of a backup, and gives them a version. */
-    private static final class Items implements Keyspace.Walk<IOException> {
-        private final DataInputStream in;
-        private final long version;
-        private final long count;
-        private long taken;
-
-        private Items(DataInputStream in, long version) throws IOException {
-            this.in = in;
-            this.version = version;
-            this.count = StoreFormat.readHeader(in);
-        }
-
-        @Override
-        public @Nullable Item<String, Value> next() throws IOException {
-            return taken < count ? read() : null;
-        }
-
-        private Item<String, Value> read() throws IOException {
-            Item<String, Value> item = StoreFormat.readItem(in);
-            taken++;
-            return new Item<>(item.key(), new Value(item.value().text(), version));
-        }
+        return new StoreFormat.Reader(in, index);
     }
 }

@@ -6,6 +6,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The store and the current load, if any: two stores in the format of {@link StoreFormat}, and the load's id between them. If there
@@ -15,28 +16,40 @@ final class StoreSnapshot implements Snapshot {
     static final int BUFFER_BYTES = 64 << 10;
 
     private final Keyspace.Captured keys;
-    private final Load.State load;
+    private final long loadId;
+    private final TreeView loaded;
     private final int level;
     private final AtomicBoolean isReleased = new AtomicBoolean();
 
+    /** The owner until its release, and each running write. The store reuses the items once there is none. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
     StoreSnapshot(Keyspace.Captured keys, Load.State load, int level) {
         this.keys = keys;
-        this.load = load;
+        this.loadId = load.id();
+        this.loaded = load.values().view();
         this.level = level;
     }
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-        DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES));
-        StoreFormat.write(keys.values(), keys.leasedKeys(), data);
-        data.writeLong(load.id());
-        StoreFormat.write(load.values(), 0, data);
+        if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
+            throw new IOException("the snapshot was released before it was written");
+        }
+        try {
+            write(new DataOutputStream(new BufferedOutputStream(out, BUFFER_BYTES)));
+        } finally {
+            leave();
+        }
+    }
+
+    private void write(DataOutputStream data) throws IOException {
+        StoreFormat.write(keys.items(), keys.items().size() - keys.leasedKeys(), data);
+        data.writeLong(loadId);
+        StoreFormat.write(loaded, loaded.size(), data);
         if (level > 0) {
             data.writeByte(level);
             LeaseFormat.write(keys, data);
-        }
-        if (isReleased.get()) {
-            throw new IOException("the snapshot was released before it was written, so it may have later values");
         }
         data.flush();
     }
@@ -44,7 +57,15 @@ final class StoreSnapshot implements Snapshot {
     @Override
     public void release() {
         if (isReleased.compareAndSet(false, true)) {
-            keys.release().run();
+            leave();
+        }
+    }
+
+    private void leave() {
+        if (users.decrementAndGet() == 0) {
+            keys.items().close();
+            keys.leases().close();
+            loaded.close();
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.raftlite.node.kv;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
@@ -13,7 +16,23 @@ public final class Utf8 {
 
     private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[SCRATCH_BYTES]);
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long HIGH_BITS = 0x8080808080808080L;
+
     private Utf8() {}
+
+    /** Returns whether the bytes from {@code start} to {@code end} are ASCII. */
+    static boolean isAscii(byte[] bytes, int start, int end) {
+        long bits = 0;
+        int position = start;
+        for (; position <= end - Long.BYTES; position += Long.BYTES) {
+            bits |= (long) LONG.get(bytes, position);
+        }
+        for (; position < end; position++) {
+            bits |= bytes[position];
+        }
+        return (bits & HIGH_BITS) == 0;
+    }
 
     /**
      * Returns the text of the remaining bytes, without changing the position.

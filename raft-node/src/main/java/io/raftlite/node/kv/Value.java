@@ -11,14 +11,4 @@ record Value(String text, long version, long lease) {
     Value(String text, long version) {
         this(text, version, 0);
     }
-
-    /** Creates an empty map from keys to their values. */
-    static CopyOnWriteTree<String, Value> tree() {
-        return new CopyOnWriteTree<>(MemoryFootprint::ofKey, value -> MemoryFootprint.of(value.text()));
-    }
-
-    /** Returns whether the key belongs to a lease that a client has opened; false if it only has its own TTL. */
-    boolean isOfLease() {
-        return lease > 0;
-    }
 }

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   {@link KeyValueMachine}  applies commands, serves queries, takes snapshots
- *   {@link Keyspace}         the keys in a {@link CopyOnWriteTree}, and their {@link Leases}
+ *   {@link Keyspace}         the keys in an {@link ItemTree}, and their {@link Leases}
  *   {@link Command}          text commands such as SET; {@link Reply} is their result
  *   {@link CommandKind}      binary commands: {@link StoreTransaction}, {@link LeaseCommand}
  *   {@link Query}            reads

@@ -190,7 +190,7 @@ final class ChangeHistory implements ChangeListener {
 
     /** Copies the bytes of the command, because encoding the texts again takes longer. */
     @Override
-    public void set(long index, String key, String value, ByteBuffer command, int keyAt, int equalsAt) {
+    public void set(long index, ByteBuffer command, int keyAt, int equalsAt) {
         int length = 2 * Integer.BYTES + command.limit() - keyAt;
         if (isTooLargeWith(length)) {
             return;

@@ -3,6 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.KeyValueMachine;
+import io.raftlite.node.kv.PrefixSizes;
 import io.raftlite.node.kv.Query;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
 /**
  * Keeps one client from filling the store: once that is nearly full, a client whose writable keys take half of the
@@ -94,13 +94,18 @@ final class ClientQuotas {
             long before = capacity.heldBytes();
             var unused = query.apply(Query.sizes())
                     .thenRunAsync(() -> machine.takeSizes().ifPresent(sizes -> measure(sizes, before)), background)
-                    .whenComplete((done, failure) -> isMeasuring.set(false));
+                    .whenComplete((done, failure) -> {
+                        machine.takeSizes().ifPresent(PrefixSizes::close);
+                        isMeasuring.set(false);
+                    });
         }
     }
 
-    private void measure(ToLongFunction<String> sizes, long storeBytes) {
+    private void measure(PrefixSizes sizes, long storeBytes) {
         long start = System.nanoTime();
-        bytes.replaceAll((prefix, old) -> sizes.applyAsLong(prefix));
+        try (sizes) {
+            bytes.replaceAll((prefix, old) -> sizes.bytes(prefix));
+        }
         measuredBytes = storeBytes;
         long end = System.nanoTime();
         dueNanos = end + Math.max(MIN_PAUSE_NANOS, (end - start) * PAUSE_FACTOR);

@@ -8,6 +8,7 @@ import io.raftlite.node.backup.SelfRestoringMachine;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.KeyValueMachine;
+import io.raftlite.node.kv.PrefixSizes;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
@@ -30,7 +31,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     private final KeyReadCounts reads = new KeyReadCounts();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong leases = new AtomicLong();
-    private final AtomicReference<@Nullable ToLongFunction<String>> sizes = new AtomicReference<>();
+    private final AtomicReference<@Nullable PrefixSizes> sizes = new AtomicReference<>();
     private volatile IntSupplier watchers = () -> 0;
     private volatile @Nullable NodeBackups backups;
     /** The index of the last call of {@link #replace} that needed the memory of the old keys. */
@@ -100,7 +100,8 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     @Override
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
         if (Query.isForSizes(query)) {
-            sizes.set(machine.sizes());
+            takeSizes().ifPresent(PrefixSizes::close);
+            sizes.set(machine.captureSizes());
             return ByteBuffer.allocate(0);
         }
         if (memoryBudgets.responses().isUsedUp() && machine.answerLength(query) > ByteBudget.SMALL_BYTES) {
@@ -110,8 +111,8 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
         return machine.query(timeMillis, query);
     }
 
-    /** Hands over what {@link Query#sizes} has captured, once: it pins all values of that moment in memory. */
-    Optional<ToLongFunction<String>> takeSizes() {
+    /** Hands over what {@link Query#sizes} has captured, once. The caller must close it. */
+    Optional<PrefixSizes> takeSizes() {
         return Optional.ofNullable(sizes.getAndSet(null));
     }
 

@@ -8,11 +8,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class InliningLimitsTest {
-    /** The JVM reports a directive that it cannot parse in its output only. */
+    /** The JVM reports a pattern that it cannot parse in its output only, and adds the directive without it. */
     @Test
     void the_jvm_accepts_the_directive() throws Exception {
-        assertThat(InliningLimits.add(InliningLimits.DIRECTIVE)).contains("2 compiler directives added");
-        assertThat(InliningLimits.add(InliningLimits.FOR_MANY_GROUPS)).contains("1 compiler directives added");
+        assertThat(InliningLimits.add(InliningLimits.DIRECTIVE))
+                .isEqualToIgnoringNewLines("2 compiler directives added");
+        assertThat(InliningLimits.add(InliningLimits.FOR_MANY_GROUPS))
+                .isEqualToIgnoringNewLines("1 compiler directives added");
     }
 
     /** The JVM ignores a pattern that matches nothing, as after a rename. */

@@ -31,12 +31,12 @@ class StoreReplacementTest {
     }
 
     private static byte[] backup(String... pairs) throws IOException {
-        CopyOnWriteTree<String, Value> values = Value.tree();
+        ItemTree values = new ItemTree();
         for (int i = 0; i < pairs.length; i += 2) {
-            values.put(pairs[i], new Value(pairs[i + 1], 99));
+            values.put(PackedItem.of(pairs[i], new Value(pairs[i + 1], 99)));
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StoreFormat.write(values, 0, new DataOutputStream(out));
+        StoreFormat.write(values, values.size(), new DataOutputStream(out));
         return out.toByteArray();
     }
 
@@ -82,5 +82,29 @@ class StoreReplacementTest {
 
         assertThat(changes).isEmpty();
         assertThat(keys.size()).isEqualTo(5);
+    }
+
+    @Test
+    void the_footprint_decides_whether_a_backup_fits_and_not_the_heap() throws IOException {
+        byte[] backup = backup("wide", "語".repeat(10_000));
+        long footprint = keys.footprintOfLeases() + 168 + 4 + 20_000;
+
+        assertThat(StoreReplacement.measure(new ByteArrayInputStream(backup)).bytes())
+                .isGreaterThan(30_000);
+        assertThatThrownBy(() -> replace(false, footprint - 1, backup))
+                .isInstanceOf(StoreReplacement.TooLargeException.class);
+        replace(false, footprint, backup);
+    }
+
+    @Test
+    void a_leased_key_that_stays_does_not_change_in_an_earlier_snapshot() throws IOException {
+        Keyspace.Captured captured = keys.capture();
+        replace(false, 9000, backup());
+
+        keys.change(6, "lock", "y".repeat(1000), LEASE);
+
+        assertThat(PackedItem.text(
+                        captured.items().from(PackedItem.probe("lock")).next()))
+                .startsWith("x");
     }
 }

@@ -4,59 +4,67 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
-/** Checks the invariants of a {@link CopyOnWriteTree}, which are private. */
+/** Checks the invariants of an {@link ItemTree}. */
 final class TreeCheck {
+    private final List<String> keys = new ArrayList<>();
+    private long footprint;
+    private long heapBytes = -TreeNode.BYTES;
+
     private TreeCheck() {}
 
-    /** Fails unless the tree is sorted and balanced, its sizes are right, and the table matches it. */
-    static <K extends Comparable<K>, V> void check(CopyOnWriteTree<K, V> tree) {
-        ToLongFunction<K> keyBytes = field(tree, "keyBytes");
-        ToLongFunction<V> valueBytes = field(tree, "valueBytes");
-        List<K> keys = new ArrayList<>();
-        long bytes = 0;
-        for (CopyOnWriteTree.Item<K, V> item : tree) {
-            keys.add(item.key());
-            bytes += keyBytes.applyAsLong(item.key()) + valueBytes.applyAsLong(item.value());
-        }
-        assertThat(keys).isEqualTo(List.copyOf(new TreeSet<>(keys))).hasSize((int) tree.size());
-        assertThat(tree.bytes()).isEqualTo(bytes);
-        Set<Object> cells = new HashSet<>();
-        height(field(tree, "root"), cells);
-        Object[] slots = field(field(tree, "cache"), "slots");
-        assertThat(Stream.of(slots).filter(Objects::nonNull).allMatch(cells::contains))
-                .as("what is found is in the tree")
-                .isTrue();
+    /** Fails unless the tree is sorted and balanced, no node is sparse, and its sizes are right. */
+    static void check(ItemTree tree) {
+        TreeCheck found = new TreeCheck();
+        found.height(root(tree), 0);
+
+        assertThat(found.keys).isEqualTo(List.copyOf(new TreeSet<>(found.keys))).hasSize((int) tree.size());
+        assertThat(tree.footprint()).isEqualTo(found.footprint);
+        assertThat(tree.heapBytes()).isEqualTo(found.heapBytes);
     }
 
-    private static int height(Object node, Set<Object> cells) {
-        if (node == null) {
-            return 0;
+    private int height(TreeNode node, int minSlots) {
+        assertThat(node.count()).isGreaterThanOrEqualTo(minSlots);
+        heapBytes += TreeNode.BYTES;
+        int height = 0;
+        for (int slot = 0; slot < node.count(); slot++) {
+            byte[] item = node.item(slot);
+            heapBytes += MemoryFootprint.ofArray(item);
+            if (node.search(item) != slot) {
+                throw new AssertionError("a search misses " + PackedItem.key(item));
+            }
+            if (node.isLeaf()) {
+                keys.add(PackedItem.key(item));
+                footprint += MemoryFootprint.ofKey(PackedItem.key(item)) + MemoryFootprint.of(PackedItem.text(item));
+            } else {
+                int below = heightOfChild(node, slot);
+                assertThat(below).isEqualTo(slot == 0 ? below : height - 1);
+                height = below + 1;
+            }
         }
-        cells.add(field(node, "cell"));
-        int left = height(field(node, "left"), cells);
-        int right = height(field(node, "right"), cells);
-        if (Math.abs(left - right) > 1) {
-            throw new AssertionError("the tree is not balanced: heights " + left + " and " + right);
-        }
-        return 1 + Math.max(left, right);
+        return height;
     }
 
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The caller knows the type of the field.
-    private static <T> T field(Object owner, String name) {
+    private int heightOfChild(TreeNode parent, int slot) {
+        int first = keys.size();
+        int height = height(parent.child(slot), ItemTree.MIN_SLOTS);
+        String bound = PackedItem.key(parent.item(slot));
+        assertThat(bound).isLessThanOrEqualTo(keys.get(first));
+        if (first > 0) {
+            assertThat(bound).isGreaterThan(keys.get(first - 1));
+        }
+        return height;
+    }
+
+    private static TreeNode root(ItemTree tree) {
         try {
-            Field field = owner.getClass().getDeclaredField(name);
+            Field field = ItemTree.class.getDeclaredField("root");
             field.setAccessible(true);
-            return (T) field.get(owner);
+            return (TreeNode) field.get(tree);
         } catch (ReflectiveOperationException renamed) {
-            throw new LinkageError(name, renamed);
+            throw new LinkageError("root", renamed);
         }
     }
 }
