@@ -22,8 +22,8 @@ import java.util.Optional;
  * @param priority from 0 to 100: with a lower one, this server waits longer before an election, so that others go
  *     first; with 0 it runs for leader only in a leadership transfer, or if its log keeps the others from winning; it then
  *     hands over as soon as one has caught up
- * @param snapshotBytes how many bytes of entries {@code Replica} applies before the next snapshot, but at least two thirds of
- *     the last snapshot's size
+ * @param snapshotBytes how many bytes of entries {@code Replica} applies before the next snapshot, or at least half of the last
+ *     snapshot's size. After a snapshot of 8 MiB or more, it adds up to a third at random, so that members take turns
  * @param requestTimeout how long a request of {@code Replica} may stay open before its outcome is reported as unknown
  * @param maxOpenRequests the maximum number of open requests of {@code Replica}; a request counts until the loop has
  *     processed its result

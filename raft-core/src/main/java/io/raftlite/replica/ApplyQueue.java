@@ -1,5 +1,6 @@
 package io.raftlite.replica;
 
+import io.raftlite.Clock;
 import io.raftlite.Entry;
 import io.raftlite.Raft;
 import io.raftlite.RaftConfig;
@@ -32,6 +33,7 @@ final class ApplyQueue {
 
     private final long loadBytes;
     private final Raft raft;
+    private final Clock clock;
     private final Storage storage;
     private final Applier applier;
     private final SnapshotTaker snapshots;
@@ -67,6 +69,7 @@ final class ApplyQueue {
     ApplyQueue(
             RaftConfig config,
             Raft raft,
+            Clock clock,
             Storage storage,
             Applier applier,
             SnapshotTaker snapshots,
@@ -81,6 +84,7 @@ final class ApplyQueue {
             Consumer<Throwable> halt) {
         this.loadBytes = Math.min(MAX_LOAD_BYTES, (long) APPENDS_IN_A_LOAD * config.maxAppendBytes());
         this.raft = raft;
+        this.clock = clock;
         this.storage = storage;
         this.applier = applier;
         this.snapshots = snapshots;
@@ -188,21 +192,25 @@ final class ApplyQueue {
                 open.add(request);
             }
         }
-        snapshots.applying(bytes);
+        snapshots.interval().applying(entries.size(), bytes);
         givenToApplier = last;
         jumpIndex = 0;
         shownIndex = 0;
         Entry lastEntry = entries.get(entries.size() - 1);
         boolean isOwnEntry = raft.leadsIn(lastEntry.term());
+        boolean isTimed = snapshots.interval().allowsLongLog();
         onApplier(() -> {
+            long startNanos = isTimed ? clock.nanoTime() : 0;
             // The futures are completed before the loop is notified, so that commands which clients send in reaction
             // join the next batch.
             applier.apply(entries, waiting, workers.completer());
+            long nanos = isTimed ? clock.nanoTime() - startNanos : 0;
             Sessions.Usage remembered = applier.usage();
             boolean needsSnapshot = applier.needsSnapshot();
             Optional<ScheduledCommand<ByteBuffer>> timer =
                     isOwnEntry ? applier.scheduledCommand(lastEntry.id()) : Optional.empty();
             workers.loop().execute(() -> {
+                snapshots.interval().applied(nanos);
                 versions.applied(lastEntry.term());
                 timers.applied(lastEntry, timer);
                 usage = remembered;
@@ -298,7 +306,7 @@ final class ApplyQueue {
             workers.loop().execute(() -> {
                 keys.restored(snapshot, recent);
                 usage = remembered;
-                snapshots.restored(content.count());
+                snapshots.interval().snapshotHas(content.count());
                 reportApplied(snapshot.index());
                 restores--;
                 if (restores == 0 && deferred.isPresent()) {

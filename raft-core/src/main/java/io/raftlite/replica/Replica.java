@@ -194,6 +194,7 @@ public final class Replica {
         this.queue = new ApplyQueue(
                 config,
                 raft,
+                clock,
                 storage,
                 applier,
                 snapshots,
@@ -625,6 +626,14 @@ public final class Replica {
      */
     public void raiseVersion(int version, CompletableFuture<Applied> future) {
         ifAccepted(future, () -> versions.request(version, future));
+    }
+
+    /**
+     * Lets the log grow beyond {@link RaftConfig#snapshotBytes}, up to {@code maxBytes}, while its replay would take only seconds.
+     * That saves snapshots of a large state; 0 ends it. The thread of the state machine then reads the clock too.
+     */
+    public void allowLongLog(long maxBytes) {
+        calls.run(() -> snapshots.interval().allowLongLog(maxBytes));
     }
 
     /** Returns the version of the group at this member; empty if the program declares none. Thread-safe. */

@@ -25,10 +25,7 @@ import org.slf4j.MarkerFactory;
  * Decides when a replica takes a snapshot, and controls the steps: the applier's thread captures the state, the storage
  * writes it, and the core then truncates the log. One at a time.
  *
- * <p>A snapshot is due after a fixed number of bytes of entries, but at least two thirds of the size of the last snapshot. So
- * writing snapshots costs at most one and a half times as much as writing the log. The last third is for the entries that come while
- * the next snapshot is written, so that the log takes about as much space as one snapshot. After a failure, the next attempt
- * waits for as many bytes again. A snapshot from which the state was restored counts as the last one.
+ * <p>After a failure, the next attempt waits for a whole {@link SnapshotInterval} again.
  */
 final class SnapshotTaker {
     private static final Logger logger = LoggerFactory.getLogger(Replica.class);
@@ -43,6 +40,7 @@ final class SnapshotTaker {
     private final LogLimit lines;
     private final List<CompletableFuture<Applied>> queued = new ArrayList<>();
     private final List<CompletableFuture<Applied>> inFlight = new ArrayList<>();
+    private final SnapshotInterval interval;
     private final Applier applier;
     private final Executor applierThread;
 
@@ -54,8 +52,6 @@ final class SnapshotTaker {
     private boolean isLatestDamaged;
 
     private Optional<String> failure = Optional.empty();
-    private long appliedBytes;
-    private long lastSizeBytes;
     private boolean taking;
 
     /** The snapshot with which a restart begins until that of a jump is installed, although it is no longer the latest file. */
@@ -76,15 +72,15 @@ final class SnapshotTaker {
         this.applierThread = applierThread;
         this.lines = lines;
         this.config = config;
+        this.interval = new SnapshotInterval(config);
         this.raft = raft;
         this.clock = clock;
         this.storage = storage;
         this.completions = completions;
     }
 
-    /** Records the size of entries that the state machine gets. */
-    void applying(long bytes) {
-        appliedBytes += bytes;
+    SnapshotInterval interval() {
+        return interval;
     }
 
     /** Makes a snapshot due, whatever the size of the log. */
@@ -118,7 +114,7 @@ final class SnapshotTaker {
 
     /** Records that a snapshot of the leader replaces everything applied so far. */
     void installing() {
-        appliedBytes = 0;
+        interval.restart();
         SnapshotMeta kept = beforeJump;
         beforeJump = null;
         if (kept != null && kept.index() > 0) {
@@ -126,14 +122,8 @@ final class SnapshotTaker {
         }
     }
 
-    /** Records the size of the snapshot from which the state was restored. */
-    void restored(long sizeBytes) {
-        lastSizeBytes = sizeBytes;
-    }
-
     boolean isDue() {
-        long enough = Math.max(config.snapshotBytes(), lastSizeBytes * 2 / 3);
-        return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && appliedBytes >= enough));
+        return !taking && (isUrgent || !queued.isEmpty() || (!isDeferred && interval.isOver()));
     }
 
     /** Returns whether the snapshot of a jump may begin. No command is applied until it succeeds, so a failed one is repeated. */
@@ -149,7 +139,7 @@ final class SnapshotTaker {
         }
         taking = true;
         isUrgent = false;
-        appliedBytes = 0;
+        interval.restart();
         inFlight.addAll(queued);
         queued.clear();
     }
@@ -185,7 +175,7 @@ final class SnapshotTaker {
         if (logger.isInfoEnabled(MARKER) && lines.takeLine(MARKER.getName())) {
             logger.info(MARKER, prefix() + "took a snapshot last={} bytes={}", snapshot.last(), sizeBytes);
         }
-        lastSizeBytes = sizeBytes;
+        interval.snapshotHas(sizeBytes);
         isLatestDamaged = false;
         content = null;
         if (applier.hasDatabase()) {

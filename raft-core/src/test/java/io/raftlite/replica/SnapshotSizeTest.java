@@ -54,6 +54,20 @@ class SnapshotSizeTest {
         assertThat(server.replica.status().snapshot().index()).isEqualTo(2);
     }
 
+    @Test
+    void snapshot_is_taken_when_a_long_log_is_no_longer_allowed() {
+        TestReplica server = TestReplica.leader(config().snapshotBytes(100).build(), new MemoryStorage());
+        server.replica.allowLongLog(2_000);
+        ignore(server.submit("x".repeat(1_000)));
+        server.run();
+        assertThat(server.replica.status().snapshot().index()).isZero();
+
+        server.replica.allowLongLog(0);
+        server.run();
+
+        assertThat(server.replica.status().snapshot().index()).isEqualTo(2);
+    }
+
     private static TestReplica restarted(long index, MemoryStorage storage) {
         SnapshotMeta base = new SnapshotMeta(new EntryId(index, 1), 0, 0, configuration("A"));
         TestReplica after = new TestReplica(

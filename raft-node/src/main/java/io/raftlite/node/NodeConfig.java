@@ -132,6 +132,7 @@ public record NodeConfig(
         private Duration heartbeat = Duration.ofMillis(100);
         private Duration electionTimeout = Duration.ofMillis(500);
         private long snapshotBytes = 64 << 20;
+        private boolean allowsLongLog = true;
         private long snapshotRate = 64 << 20;
         private boolean leaseReads;
         private boolean isStandby;
@@ -242,9 +243,13 @@ public record NodeConfig(
             return this;
         }
 
-        /** Sets how much log is written between two snapshots; 64 MiB by default. */
+        /**
+         * Sets how much log is written between two snapshots. By default that is 64 MiB, and up to 1 GiB for a large state while the
+         * disk has ample space.
+         */
         public Builder snapshotBytes(long logBytes) {
             this.snapshotBytes = logBytes;
+            this.allowsLongLog = false;
             return this;
         }
 
@@ -454,6 +459,7 @@ public record NodeConfig(
                     new Tuning(
                             new NodeTuning(
                                     snapshotBytes,
+                                    allowsLongLog,
                                     snapshotRate,
                                     leaseReads,
                                     priority,

@@ -106,13 +106,15 @@ final class NodeConfigReader {
         if (!settings.isDefault(Setting.HIDE_COMMANDS)) {
             node.hideCommands(settings.isOn(Setting.HIDE_COMMANDS));
         }
+        if (!settings.isDefault(Setting.SNAPSHOT_BYTES)) {
+            node.snapshotBytes(bytes(Setting.SNAPSHOT_BYTES));
+        }
         node.name(name)
                 .zone(settings.get(Setting.ZONE))
                 .listen(settings.get(Setting.BIND), port)
                 .data(settings.isSet(Setting.DATA) ? path(Setting.DATA) : Path.of("data", Platform.fileName(name)))
                 .heartbeat(Durations.parse("--heartbeat", settings.get(Setting.HEARTBEAT)))
                 .electionTimeout(Durations.parse("--election-timeout", settings.get(Setting.ELECTION_TIMEOUT)))
-                .snapshotBytes(bytes(Setting.SNAPSHOT_BYTES))
                 .snapshotRate(bytes(Setting.SNAPSHOT_RATE))
                 .priority(priority())
                 .wire(wire())

@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 /** The settings that do not concern the node's identity. The methods of {@code NodeConfig.Builder} describe them. */
 public record NodeTuning(
         long snapshotBytes,
+        boolean allowsLongLog,
         long snapshotBytesPerSecond,
         boolean leaseReads,
         int priority,

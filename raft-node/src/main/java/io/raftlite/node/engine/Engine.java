@@ -236,6 +236,11 @@ public final class Engine implements ReplicaInternals {
         }
     }
 
+    /** See {@link Replica#allowLongLog}. */
+    public void allowLongLog(long maxBytes) {
+        loop.call(driven -> driven.allowLongLog(maxBytes));
+    }
+
     public boolean holdsElections() {
         return holdsElections;
     }

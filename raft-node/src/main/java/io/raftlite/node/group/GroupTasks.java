@@ -16,7 +16,10 @@ import io.raftlite.node.members.LocalMember;
 import io.raftlite.node.members.MemberRegistration;
 import io.raftlite.node.recovery.RecoverableGroup;
 import io.raftlite.node.storage.DamagedDataException;
+import io.raftlite.node.storage.DataDirectory;
+import io.raftlite.node.storage.LogGrowth;
 import io.raftlite.node.threads.SerialTask;
+import io.raftlite.replica.Replica;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +59,9 @@ final class GroupTasks {
         if (!config.settings().checkData().isZero()) {
             checkData(member);
         }
+        if (config.settings().allowsLongLog()) {
+            data.directory().ifPresent(this::growLog);
+        }
     }
 
     private void registerWithHost() {
@@ -91,6 +97,14 @@ final class GroupTasks {
         ConsistencyMonitor monitor =
                 new ConsistencyMonitor(member, config.settings().checkData(), group::digest, this::haltForWrongData);
         group.everySecond("the check of its data", () -> monitor.isDue() && isReady(), monitor::check);
+    }
+
+    private void growLog(DataDirectory directory) {
+        LogGrowth growth = LogGrowth.of(
+                directory, host.diskBudget(), config.settings().snapshotBytes(), engine::allowLongLog, () -> {
+                    var unused = engine.call(Replica::takeSnapshot);
+                });
+        group.everySecond("the check of its disk space", growth::isDue, growth::check);
     }
 
     private boolean isReady() {

@@ -272,8 +272,18 @@ class NodeConfigReaderTest {
                         Optional.empty(),
                         config().tuning()));
         assertThat(config().toString())
-                .contains("snapshotBytes=20480, snapshotBytesPerSecond=1073741824, leaseReads=true, priority=7,"
-                        + " wire=JSON, hosts=[raft.example.com, *.local]");
+                .contains(
+                        "snapshotBytes=20480, allowsLongLog=false, snapshotBytesPerSecond=1073741824, leaseReads=true, priority=7,"
+                                + " wire=JSON, hosts=[raft.example.com, *.local]");
+    }
+
+    @Test
+    void a_log_grows_beyond_the_size_for_snapshots_only_if_nobody_has_set_it() {
+        assertThat(config().settings().allowsLongLog()).isTrue();
+
+        with(Setting.SNAPSHOT_BYTES, "64MB");
+
+        assertThat(config().settings().allowsLongLog()).isFalse();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the free space of a node's disk. Work that can be refused makes a {@link DiskReservation} before it writes. The logs and
@@ -61,6 +62,9 @@ public final class DiskBudget {
     /** The last refusal of one kind of work, with the free space at which that work would have fitted. */
     private record Refusal(long workBytes, long requiredBytes, long nanos) {}
 
+    /** The size of the data directory at one moment. */
+    private record Measurement(long bytes, long nanos) {}
+
     /** The budget of a node without a disk. */
     public static final DiskBudget UNLIMITED =
             new DiskBudget(Path.of(""), 0, Optional.empty(), new DiskMachine(() -> 0, () -> 0, () -> 0, () -> 0));
@@ -76,12 +80,18 @@ public final class DiskBudget {
 
     private static final int MAX_CAUSES = 16;
 
+    /** A restore and a copy for another member together need seven times the data of a group. */
+    private static final int AMPLE_FACTOR = 8;
+
+    private static final Duration MEASURED_FOR = Duration.ofSeconds(5);
+
     private final Path directory;
     private final long growthBytes;
     private final Optional<Trash> trash;
     private final DiskMachine machine;
     private final Set<DiskReservation> reservations = ConcurrentHashMap.newKeySet();
     private final Map<Work, Refusal> refusals = new EnumMap<>(Work.class);
+    private volatile @Nullable Measurement used;
 
     DiskBudget(Path directory, long growthBytes, Optional<Trash> trash, DiskMachine machine) {
         this.directory = directory;
@@ -155,6 +165,22 @@ public final class DiskBudget {
         long availableBytes = Math.max(0, freeBytes - reservedBytes - headroomBytes());
         return Optional.of(
                 new Report(freeBytes, headroomBytes(), reservedBytes, availableBytes, List.copyOf(shortages)));
+    }
+
+    /** Returns whether the disk has more space than any work on the present data needs. It may list all files of the node. */
+    public boolean isAmple() {
+        return report().filter(now -> now.shortages.isEmpty() && now.availableBytes >= AMPLE_FACTOR * usedBytes())
+                .isPresent();
+    }
+
+    private long usedBytes() {
+        Measurement last = used;
+        long now = machine.clock().nanoTime();
+        if (last == null || now - last.nanos >= MEASURED_FOR.toNanos()) {
+            last = new Measurement(FileTree.bytes(directory), now);
+            used = last;
+        }
+        return last.bytes;
     }
 
     boolean isKnown() {

@@ -126,7 +126,7 @@ final class LogRecovery {
                     recovery.segments,
                     recovery.index,
                     recovery.position,
-                    new SpareFiles(disk, segmentBytes, snapshots::savedBytes, reserver));
+                    new SpareFiles(disk, segmentBytes, snapshots::expectedLogBytes, reserver));
             EntryId lost = EntryId.ZERO;
             if (identity.recovery().isPresent()) {
                 base = recovery.forceConfiguration(identity.recovery().get(), base, snapshots);

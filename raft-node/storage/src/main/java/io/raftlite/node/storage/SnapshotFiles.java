@@ -55,6 +55,7 @@ public final class SnapshotFiles {
     private EntryId lastSent = EntryId.ZERO;
     private long received;
     private volatile long savedBytes;
+    private volatile long longLogBytes;
     private volatile SnapshotFormat.@Nullable Writer saving;
     private volatile Throttle throttle = bytes -> {};
     private volatile DiskBudget budget = DiskBudget.UNLIMITED;
@@ -125,6 +126,16 @@ public final class SnapshotFiles {
     /** Returns the size of the last snapshot that this process has saved; 0 if there is none. */
     long savedBytes() {
         return savedBytes;
+    }
+
+    /** Sets how far the log may grow beyond its usual size before the next snapshot; by default 0. */
+    void expectLongLog(long bytes) {
+        longLogBytes = bytes;
+    }
+
+    /** Returns the size to which the log may grow until the next snapshot is written, unless that is very small. */
+    long expectedLogBytes() {
+        return savedBytes + longLogBytes;
     }
 
     private void recordIfFull(Throwable failure, long writtenBytes) {

@@ -30,15 +30,15 @@ final class SpareFiles implements AutoCloseable {
 
     private final Disk disk;
     private final long segmentBytes;
-    private final LongSupplier snapshotBytes;
+    private final LongSupplier expectedLogBytes;
     private final Executor reserver;
     private final ArrayDeque<Spare> used = new ArrayDeque<>(0);
     private @Nullable CompletableFuture<Spare> fresh;
     private long freshBytes;
 
-    /** @param snapshotBytes returns the size of the last snapshot */
-    SpareFiles(Disk disk, long segmentBytes, LongSupplier snapshotBytes, Executor reserver) {
-        this.snapshotBytes = snapshotBytes;
+    /** @param expectedLogBytes returns the size to which the log grows between two snapshots */
+    SpareFiles(Disk disk, long segmentBytes, LongSupplier expectedLogBytes, Executor reserver) {
+        this.expectedLogBytes = expectedLogBytes;
         this.disk = disk;
         this.segmentBytes = segmentBytes;
         this.reserver = reserver;
@@ -124,9 +124,9 @@ final class SpareFiles implements AutoCloseable {
         }
     }
 
-    /** A log grows to the size of its snapshot before the next one. Each new file is written twice: with zeroes, and with records. */
+    /** Keeps all files that the log will need, because each new file is written twice: with zeroes, and with records. */
     private long maxUsed() {
-        return Math.max(USUAL_USED, snapshotBytes.getAsLong() / segmentBytes + 1);
+        return Math.max(USUAL_USED, expectedLogBytes.getAsLong() / segmentBytes + 1);
     }
 
     /** Returns how many files wait to be taken at most: the used ones, and a new one. */

@@ -270,4 +270,23 @@ class DiskBudgetTest {
         assertThat(budget.report()).isEmpty();
         assertThat(budget.isExhausted()).isFalse();
     }
+
+    @Test
+    void a_disk_is_ample_with_eight_times_the_data_available_and_no_refused_work() throws IOException {
+        try (RandomAccessFile data =
+                new RandomAccessFile(directory.resolve("data").toFile(), "rw")) {
+            data.setLength(37 * MIB);
+            assertThat(budget.isAmple()).isTrue();
+
+            data.setLength(38 * MIB);
+            nanos += 5_000_000_000L;
+            assertThat(budget.isAmple()).isFalse();
+
+            data.setLength(MIB);
+            nanos += 5_000_000_000L;
+            assertRefused(Work.RESTORE, 301 * MIB, 1);
+            assertThat(budget.isAmple()).isFalse();
+        }
+        assertThat(DiskBudget.UNLIMITED.isAmple()).isFalse();
+    }
 }

@@ -21,9 +21,9 @@ class SpareFilesTest {
     private static final Configuration MEMBERS = Configuration.ofVoters(List.of(NodeId.of("A")));
 
     @ParameterizedTest
-    @CsvSource({"0, 5", "10, 11"})
-    void a_log_keeps_the_files_that_it_will_need_until_its_next_snapshot(int snapshotSegments, int kept)
-            throws IOException {
+    @CsvSource({"0, 0, 5", "10, 0, 11", "2, 12, 15"})
+    void a_log_keeps_the_files_that_it_will_need_until_its_next_snapshot(
+            int snapshotSegments, int longLogSegments, int kept) throws IOException {
         FaultyDisk disk = new FaultyDisk();
         LogRecovery.create(disk, 1, SEGMENT_BYTES);
         LogRecovery.Result log = Logs.recover(disk, 1, MEMBERS, SEGMENT_BYTES, 0);
@@ -33,6 +33,7 @@ class SpareFilesTest {
             log.writer().append(new Ready.Persist(index, new HardState(1, NodeId.NONE), 0, 0, List.of(entry)));
         }
         log.writer().sync();
+        log.snapshots().expectLongLog((long) longLogSegments * SEGMENT_BYTES);
 
         log.snapshots()
                 .save(
@@ -42,6 +43,7 @@ class SpareFilesTest {
 
         assertThat(disk.list()).filteredOn(name -> name.startsWith("wal-used-")).hasSize(kept);
 
+        log.snapshots().expectLongLog(0);
         log.snapshots().save(new SnapshotMeta(new EntryId(20, 1), 0, 0, MEMBERS), out -> {});
         log.writer().compact(20);
 
