@@ -27,6 +27,12 @@ final class Keyspace {
         return item == null ? null : PackedItem.value(item);
     }
 
+    /** Returns the version of a key, without copying its value; 0 if it has none. */
+    long version(String key) {
+        byte[] item = item(key);
+        return item == null ? 0 : PackedItem.version(item);
+    }
+
     private byte @Nullable [] item(String key) {
         return items.get(PackedItem.probe(key));
     }

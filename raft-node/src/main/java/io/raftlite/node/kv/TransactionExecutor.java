@@ -8,7 +8,6 @@ import io.raftlite.node.kv.StoreTransactionResult.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Executes a {@link StoreTransaction}: first everything that may refuse it, then the changes, which cannot fail. */
 final class TransactionExecutor {
@@ -18,15 +17,18 @@ final class TransactionExecutor {
     private TransactionExecutor() {}
 
     static StoreTransactionResult execute(StoreTransaction transaction, Keyspace keys, long index, long nowMillis) {
-        List<Item> failed = new ArrayList<>();
+        List<String> failed = new ArrayList<>();
         for (Condition condition : transaction.conditions()) {
-            Item found = found(condition.key(), keys.get(condition.key()));
-            if (!condition.holds(found.text(), found.version())) {
-                failed.add(found);
+            if (!holds(condition, keys)) {
+                failed.add(condition.key());
             }
         }
         if (!failed.isEmpty()) {
-            return new StoreTransactionResult(Outcome.COMPARE_FAILED, shortened(failed));
+            // If the texts are too large, the client can read them itself.
+            List<Item> found = read(failed, keys)
+                    .orElseGet(() ->
+                            failed.stream().map(key -> withoutText(key, keys)).toList());
+            return new StoreTransactionResult(Outcome.COMPARE_FAILED, found);
         }
         for (Step step : transaction.steps()) {
             if (step.lease() != 0 && !keys.leases().has(step.lease())) {
@@ -34,11 +36,12 @@ final class TransactionExecutor {
                 return new StoreTransactionResult(Outcome.LEASE_EXPIRED, List.of(lease));
             }
         }
-        List<Item> read = transaction.steps().stream()
+        List<String> wanted = transaction.steps().stream()
                 .filter(step -> step.action() == Action.GET)
-                .map(step -> found(step.key(), keys.get(step.key())))
+                .map(Step::key)
                 .toList();
-        if (areTooLarge(read)) {
+        Optional<List<Item>> read = read(wanted, keys);
+        if (read.isEmpty()) {
             return new StoreTransactionResult(Outcome.TOO_LARGE, List.of());
         }
         List<Item> items = new ArrayList<>();
@@ -46,7 +49,7 @@ final class TransactionExecutor {
         for (int position = 0; position < transaction.steps().size(); position++) {
             Step step = transaction.steps().get(position);
             if (step.action() == Action.GET) {
-                items.add(read.get(reads++));
+                items.add(read.get().get(reads++));
             } else {
                 items.add(change(step, keys, index, nowMillis, position));
             }
@@ -54,26 +57,39 @@ final class TransactionExecutor {
         return new StoreTransactionResult(Outcome.DONE, items);
     }
 
-    private static Item found(String key, @Nullable Value value) {
+    private static boolean holds(Condition condition, Keyspace keys) {
+        Item found =
+                switch (condition.test()) {
+                    case VALUE, DIGEST -> found(condition.key(), keys);
+                    case VERSION, OTHER_VERSION -> withoutText(condition.key(), keys);
+                };
+        return condition.holds(found.text(), found.version());
+    }
+
+    /** Returns empty as soon as the texts are too large together. Each is a copy, so a thousand would not fit into the heap. */
+    private static Optional<List<Item>> read(List<String> wanted, Keyspace keys) {
+        List<Item> items = new ArrayList<>();
+        long letters = 0;
+        for (String key : wanted) {
+            Item item = found(key, keys);
+            letters += item.text().map(String::length).orElse(0);
+            if (letters > KeyValueMachine.MAX_LISTING_BYTES) {
+                return Optional.empty();
+            }
+            items.add(item);
+        }
+        return Optional.of(items);
+    }
+
+    private static Item found(String key, Keyspace keys) {
+        Value value = keys.get(key);
         return value == null
                 ? new Item(key, 0, Optional.empty())
                 : new Item(key, value.version(), Optional.of(value.text()));
     }
 
-    private static boolean areTooLarge(List<Item> items) {
-        long letters = items.stream()
-                .mapToLong(item -> item.text().map(String::length).orElse(0))
-                .sum();
-        return letters > KeyValueMachine.MAX_LISTING_BYTES;
-    }
-
-    /** Returns the items without their texts if these are too large; the client can read them itself. */
-    private static List<Item> shortened(List<Item> items) {
-        return areTooLarge(items)
-                ? items.stream()
-                        .map(item -> new Item(item.key(), item.version(), Optional.empty()))
-                        .toList()
-                : items;
+    private static Item withoutText(String key, Keyspace keys) {
+        return new Item(key, keys.version(key), Optional.empty());
     }
 
     private static Item change(Step step, Keyspace keys, long index, long nowMillis, int position) {

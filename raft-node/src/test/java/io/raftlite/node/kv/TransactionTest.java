@@ -3,12 +3,15 @@ package io.raftlite.node.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult.Item;
 import io.raftlite.node.kv.StoreTransactionResult.Outcome;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -132,6 +135,33 @@ class TransactionTest {
 
         assertThat(result.outcome()).isEqualTo(Outcome.TOO_LARGE);
         assertThat(store.content()).hasSize(1);
+    }
+
+    @Test
+    void reads_stop_copying_values_at_their_limit() {
+        StoreTransaction reads = new StoreTransaction(List.of(), Collections.nCopies(100, Step.get("large")));
+
+        assertThat(executeInLittleMemory(reads).outcome()).isEqualTo(Outcome.TOO_LARGE);
+    }
+
+    @Test
+    void failed_conditions_stop_copying_values_at_their_limit() {
+        List<Condition> conditions = Collections.nCopies(100, Condition.ofVersion("large", 7));
+
+        StoreTransactionResult result = executeInLittleMemory(new StoreTransaction(conditions, List.of()));
+
+        assertThat(result.outcome()).isEqualTo(Outcome.COMPARE_FAILED);
+        assertThat(result.items()).hasSize(100).containsOnly(item("large", 1));
+    }
+
+    /** A member that runs out of memory in {@code apply} does so again at each start. */
+    private StoreTransactionResult executeInLittleMemory(StoreTransaction transaction) {
+        store.execute(Step.set("large", "x".repeat(700_000)));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        StoreTransactionResult result = store.execute(0, transaction);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10_000_000);
+        return result;
     }
 
     @Test
