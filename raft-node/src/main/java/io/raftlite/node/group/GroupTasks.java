@@ -19,7 +19,6 @@ import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.node.storage.LogGrowth;
 import io.raftlite.node.threads.SerialTask;
-import io.raftlite.replica.Replica;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,9 +100,7 @@ final class GroupTasks {
 
     private void growLog(DataDirectory directory) {
         LogGrowth growth = LogGrowth.of(
-                directory, host.diskBudget(), config.settings().snapshotBytes(), engine::allowLongLog, () -> {
-                    var unused = engine.call(Replica::takeSnapshot);
-                });
+                directory.log(), host.diskBudget()::isAmple, config.settings().snapshotBytes(), engine::allowLongLog);
         group.everySecond("the check of its disk space", growth::isDue, growth::check);
     }
 

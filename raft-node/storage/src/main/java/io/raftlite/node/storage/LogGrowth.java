@@ -19,34 +19,25 @@ public final class LogGrowth {
     private final BooleanSupplier isDiskAmple;
     private final long usualBytes;
     private final LongConsumer allow;
-    private final Runnable takeSnapshot;
     private volatile long allowedBytes;
 
     /** @param snapshotBytes returns the size of the last snapshot */
-    LogGrowth(
-            LongSupplier snapshotBytes,
-            BooleanSupplier isDiskAmple,
-            long usualBytes,
-            LongConsumer allow,
-            Runnable takeSnapshot) {
+    LogGrowth(LongSupplier snapshotBytes, BooleanSupplier isDiskAmple, long usualBytes, LongConsumer allow) {
         this.snapshotBytes = snapshotBytes;
         this.isDiskAmple = isDiskAmple;
         this.usualBytes = usualBytes;
         this.allow = allow;
-        this.takeSnapshot = takeSnapshot;
     }
 
     /**
-     * Creates the check for the log in a directory.
+     * Creates the check for a log.
      *
      * @param usualBytes the size that the log reaches anyway
-     * @param allow gets the size to which the log may grow, or 0
+     * @param allow gets the size to which the log may grow, or 0. A log that is too long then must make a snapshot due
      */
-    public static LogGrowth of(
-            DataDirectory data, DiskBudget disk, long usualBytes, LongConsumer allow, Runnable takeSnapshot) {
-        SnapshotFiles files = data.log().snapshots();
-        return new LogGrowth(
-                files::savedBytes, disk::isAmple, usualBytes, allow.andThen(files::expectLongLog), takeSnapshot);
+    public static LogGrowth of(WriteAheadLog log, BooleanSupplier isDiskAmple, long usualBytes, LongConsumer allow) {
+        LongConsumer keepFiles = log::expectLongLog;
+        return new LogGrowth(log.snapshots()::savedBytes, isDiskAmple, usualBytes, keepFiles.andThen(allow));
     }
 
     public boolean isDue() {
@@ -60,14 +51,9 @@ public final class LogGrowth {
 
     public void check() {
         long bytes = isDiskAmple.getAsBoolean() ? wantedBytes() : 0;
-        if (bytes == allowedBytes) {
-            return;
-        }
-        allowedBytes = bytes;
-        allow.accept(bytes);
-        if (bytes == 0) {
-            // Only a snapshot frees the long log, and the files that wait to be reused.
-            takeSnapshot.run();
+        if (bytes != allowedBytes) {
+            allowedBytes = bytes;
+            allow.accept(bytes);
         }
     }
 }

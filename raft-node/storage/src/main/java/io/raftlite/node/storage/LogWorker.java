@@ -29,6 +29,8 @@ final class LogWorker {
 
         record Compact(long index) implements Work {}
 
+        record TrimSpares() implements Work {}
+
         record MarkEnd() implements Work {}
 
         record CheckFiles() implements Work {}
@@ -93,6 +95,8 @@ final class LogWorker {
                 } else if (work instanceof Work.Compact compact) {
                     sync();
                     retryWhileFull(() -> writer.compact(compact.index()));
+                } else if (work instanceof Work.TrimSpares) {
+                    retryWhileFull(writer::trimSpares);
                 } else if (work instanceof Work.Read read) {
                     if (!load(read.load())) {
                         return Optional.empty();

@@ -297,6 +297,11 @@ final class LogWriter implements AutoCloseable {
         }
     }
 
+    /** Deletes the spare files that the log will not need. */
+    void trimSpares() throws IOException {
+        spares.trim();
+    }
+
     /** Makes the removal of a segment durable before the next one, so that a crash leaves no gap between the segments. */
     private void fsyncRemoval() throws IOException {
         if (removalIsUnsynced) {

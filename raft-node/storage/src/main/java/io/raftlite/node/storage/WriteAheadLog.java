@@ -268,6 +268,13 @@ public final class WriteAheadLog implements Storage, AutoCloseable {
         add(new LogWorker.Work.Compact(index));
     }
 
+    /** Sets how far the log may grow beyond its usual size, and deletes the spare files that it then does not need. Thread-safe. */
+    void expectLongLog(long bytes) {
+        snapshots.expectLongLog(bytes);
+        // An idle log is not compacted again.
+        add(new LogWorker.Work.TrimSpares());
+    }
+
     @Override
     public InputStream open(SnapshotMeta snapshot) throws IOException {
         while (true) {

@@ -14,12 +14,8 @@ class LogGrowthTest {
     private final List<String> calls = new ArrayList<>();
     private long snapshotBytes;
     private boolean isAmple = true;
-    private final LogGrowth growth = new LogGrowth(
-            () -> snapshotBytes,
-            () -> isAmple,
-            64 * MIB,
-            bytes -> calls.add("allow " + bytes / MIB),
-            () -> calls.add("snapshot"));
+    private final LogGrowth growth =
+            new LogGrowth(() -> snapshotBytes, () -> isAmple, 64 * MIB, bytes -> calls.add("allow " + bytes / MIB));
 
     @ParameterizedTest
     @CsvSource({"10, ''", "100, allow 600", "500, allow 1024", "2000, ''"})
@@ -34,7 +30,7 @@ class LogGrowthTest {
     }
 
     @Test
-    void a_snapshot_frees_a_long_log_when_the_disk_is_no_longer_ample() {
+    void a_long_log_ends_when_the_disk_is_no_longer_ample() {
         snapshotBytes = 100 * MIB;
         growth.check();
 
@@ -42,6 +38,6 @@ class LogGrowthTest {
         growth.check();
         growth.check();
 
-        assertThat(calls).containsExactly("allow 600", "allow 0", "snapshot");
+        assertThat(calls).containsExactly("allow 600", "allow 0");
     }
 }

@@ -311,7 +311,7 @@ class SnapshotFilesTest {
         incoming.finish();
     }
 
-    private static final class Facts implements Storage.Listener {
+    static final class Facts implements Storage.Listener {
         private final LinkedBlockingQueue<String> facts = new LinkedBlockingQueue<>();
 
         private void await(String fact) throws InterruptedException {
