@@ -16,12 +16,43 @@ public record KeyPage(List<Item> items, Optional<String> next) {
      *
      * @param key the key
      * @param value its value
-     * @param version the index of the command that last changed it
+     * @param version the index of the command that last changed it; 0 for a folder
+     * @param isBinary whether the value is not UTF-8. The constructor then takes it in base64
      */
-    public record Item(String key, String value, long version) {
+    public record Item(String key, String value, long version, boolean isBinary) {
         public Item {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(value, "value");
+        }
+
+        /** Creates a key with a text. */
+        public Item(String key, String value, long version) {
+            this(key, value, version, false);
+        }
+
+        /**
+         * Returns the value as text.
+         *
+         * @throws RaftClientException.Refused with the code {@code not-text} if it is binary
+         */
+        @Override
+        public String value() {
+            StoreValues.requireText(key, isBinary);
+            return value;
+        }
+
+        /** Returns a copy of the value's bytes; those of a text are UTF-8. */
+        public byte[] bytes() {
+            return StoreValues.bytes(value, isBinary);
+        }
+
+        /** Returns whether this stands for all keys that begin with its key; see {@link ScanOption#CHILDREN}. */
+        public boolean isFolder() {
+            return version == 0;
+        }
+
+        KeyChange asChange() {
+            return new KeyChange(key, Optional.of(value), version, isBinary);
         }
     }
 

@@ -18,13 +18,13 @@ record KeyRange(boolean isPrefix, String text) {
 
     /** Returns the path to watch it; {@code after} is -1 to begin now. */
     String path(long after) {
-        return "/api/v1/watch?" + (isPrefix ? "prefix=" : "key=") + StoreRequests.encode(text)
+        return "/api/v1/watch?" + (isPrefix ? "prefix=" : "key=") + StoreRequests.encode(text) + "&binary=true"
                 + (after < 0 ? "" : "&from=" + after);
     }
 
     /** Returns the request for the keys in this range after another key; a single key is the first of its prefix. */
     ClientRequest read(String after) {
-        return StoreRequests.scan(text, after, isPrefix ? 1_000 : 1);
+        return StoreRequests.scan(text, after, isPrefix ? 1_000 : 1, "");
     }
 
     boolean contains(String key) {

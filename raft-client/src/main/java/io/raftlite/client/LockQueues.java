@@ -31,7 +31,7 @@ final class LockQueues {
     }
 
     Place take(String queue, String text, Lease lease, Duration atMost) {
-        if (DOTS.matcher(StoreRequests.requireKey(queue)).matches()) {
+        if (DOTS.matcher(StoreRequests.requirePlainKey(queue)).matches()) {
             throw StoreRequests.invalid(
                     "the name '" + queue + "' has a part that is '.' or '..'", "choose another name");
         }
@@ -56,8 +56,8 @@ final class LockQueues {
 
     /** Returns the request for the first waiter. Nodes of release 1.0 also return keys that are not waiters. */
     static ClientRequest first(String queue) {
-        String name = StoreRequests.encode(StoreRequests.requireKey(queue));
-        return ClientRequest.get("/api/v1/kv?leased=true&limit=100&prefix=" + name + "%2F&after=" + name
+        String name = StoreRequests.encode(StoreRequests.requirePlainKey(queue));
+        return ClientRequest.get("/api/v1/kv?leased=true&binary=true&limit=100&prefix=" + name + "%2F&after=" + name
                 + StoreRequests.encode(BEFORE_ALL));
     }
 

@@ -14,6 +14,7 @@ import io.raftlite.client.text.Json;
 import io.raftlite.common.Durations;
 import io.raftlite.common.Libraries;
 import io.raftlite.protocol.CommandFrames;
+import io.raftlite.protocol.Content;
 import io.raftlite.tls.TlsFiles;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -72,6 +73,7 @@ public final class RaftClient implements AutoCloseable {
     final BlockingQueries waits;
     private final LeaseRenewer leases;
     private final LockQueues places;
+    private final KeyCalls keys;
     private final WatchRegistry watches;
     private final Optional<SessionWriter> session;
     private final AtomicReference<Thread> exit = new AtomicReference<>();
@@ -110,6 +112,7 @@ public final class RaftClient implements AutoCloseable {
         this.cluster = new ClientContext(caller, endpoints, leader, calls, timeout);
         this.waits = new BlockingQueries(cluster, waitSlots);
         this.leases = new LeaseRenewer(cluster);
+        this.keys = new KeyCalls(cluster);
         this.places = new LockQueues(cluster);
         // After a gap, a watch compares two sets of keys. A lower limit would end watches that have room for both.
         this.watches = new WatchRegistry(
@@ -282,17 +285,39 @@ public final class RaftClient implements AutoCloseable {
     /**
      * Sets the value of a key.
      *
-     * @param key one word without {@code =}; other keys fail with {@link RaftClientException.InvalidCommand}, here and
-     *     below
+     * @param key any text that is not empty. One with white space or {@code =} needs version 4 of the store: see {@link Transaction}
      * @param value any text; it is stored unchanged
      */
     public CompletableFuture<Applied> set(String key, String value) {
-        return call(() -> StoreRequests.set(key, value), StoreRequests::applied);
+        return StoreRequests.isPlain(key)
+                ? call(() -> StoreRequests.set(key, value), StoreRequests::applied)
+                : keys.write(steps -> steps.set(key, value), KeyCalls::applied);
+    }
+
+    /**
+     * Sets the value of a key to any bytes, which are copied. Valid UTF-8 is a text like any other. Other bytes need version 4 of the
+     * store (see {@link Transaction}), and whoever reads them as text gets the error {@code not-text}.
+     */
+    public CompletableFuture<Applied> setBytes(String key, byte[] value) {
+        Content content = Content.of(Objects.requireNonNull(value, "value"));
+        return content.isBinary()
+                ? keys.write(steps -> steps.setBytes(key, value), KeyCalls::applied)
+                : set(key, content.text());
     }
 
     /** Removes a key; returns whether it had a value. */
     public CompletableFuture<Boolean> delete(String key) {
-        return call(() -> StoreRequests.delete(key), response -> StoreRequests.number(response) != 0);
+        return StoreRequests.isPlain(key)
+                ? call(() -> StoreRequests.delete(key), response -> StoreRequests.number(response) != 0)
+                : keys.write(
+                        steps -> steps.delete(key),
+                        response -> TransactionResult.of(response).deleted() > 0);
+    }
+
+    /** Removes all keys with a prefix in one step, and returns their number; see {@link Transaction#deletePrefix}. */
+    public CompletableFuture<Long> deletePrefix(String prefix) {
+        return keys.write(steps -> steps.deletePrefix(prefix), response -> TransactionResult.of(response)
+                .deleted());
     }
 
     /**
@@ -300,18 +325,30 @@ public final class RaftClient implements AutoCloseable {
      * no value: see {@link #setIfAbsent}. Both may be any text.
      */
     public CompletableFuture<Boolean> compareAndSet(String key, String expected, String value) {
-        return call(() -> StoreRequests.compareAndSet(key, expected, value), done -> true, no -> false);
+        if (!StoreRequests.isPlain(key)) {
+            return keys.write(steps -> steps.ifValue(key, expected).set(key, value), NodeResponse::isSuccess);
+        }
+        return cluster.calls()
+                .begin(
+                        () -> execute(StoreRequests.compareAndSet(key, expected, value))
+                                .exceptionally(StoreRequests::binaryIsUnequal),
+                        done -> true,
+                        no -> false);
     }
 
     /** Sets the value of a key if it has none, and returns whether it had none. */
     public CompletableFuture<Boolean> setIfAbsent(String key, String value) {
-        return call(() -> StoreRequests.setIfAbsent(key, value), done -> true, no -> false);
+        return StoreRequests.isPlain(key)
+                ? call(() -> StoreRequests.setIfAbsent(key, value), done -> true, no -> false)
+                : keys.write(steps -> steps.ifAbsent(key).set(key, value), NodeResponse::isSuccess);
     }
 
     /**
      * Adds to the number in a key, and returns the new number; a key without a value counts as 0. If the value is not a
      * number, or the sum exceeds the range of {@code long}, nothing changes, and the future fails with
      * {@link RaftClientException.No}.
+     *
+     * @param key one word without {@code =}
      */
     public CompletableFuture<Long> increment(String key, long by) {
         return call(() -> StoreRequests.increment(key, by), StoreRequests::number);
@@ -322,12 +359,33 @@ public final class RaftClient implements AutoCloseable {
         return get(key, ReadOptions.LINEARIZABLE);
     }
 
-    /** Returns the value of a key; empty if it has none. */
+    /**
+     * Returns the value of a key; empty if it has none. If it is binary, the future fails with {@link RaftClientException.Refused} and
+     * the code {@code not-text}.
+     */
     public CompletableFuture<Optional<String>> get(String key, ReadOptions options) {
+        if (!StoreRequests.isPlain(key)) {
+            return keys.read(key, options, KeyPage.Item::value);
+        }
         return call(
                 () -> ofThisLog(StoreRequests.get(key, options), options),
                 response -> Optional.of(StoreRequests.applied(response).result()),
                 StoreRequests::nothing);
+    }
+
+    /** Returns the bytes of a key's value, with a linearizable read; empty if it has none. Those of a text are UTF-8. */
+    public CompletableFuture<Optional<byte[]>> getBytes(String key) {
+        return getBytes(key, ReadOptions.LINEARIZABLE);
+    }
+
+    /** Returns the bytes of a key's value; empty if it has none. */
+    public CompletableFuture<Optional<byte[]>> getBytes(String key, ReadOptions options) {
+        return keys.read(key, options, KeyPage.Item::bytes);
+    }
+
+    /** Returns what is left of a key's TTL, or of its lease until that is renewed; empty if it has neither, or no value. */
+    public CompletableFuture<Optional<Duration>> ttl(String key) {
+        return keys.ttl(key);
     }
 
     /**
@@ -338,7 +396,20 @@ public final class RaftClient implements AutoCloseable {
      * @param limit the maximum number of keys, 1 to 1,000
      */
     public CompletableFuture<KeyPage> scan(String prefix, String after, int limit) {
-        return call(() -> StoreRequests.scan(prefix, after, limit), response -> StoreRequests.page(response.json()));
+        return keys.scan(prefix, after, limit, List.of());
+    }
+
+    /**
+     * Like {@link #scan(String, String, int)}, with options. If the leader runs a release that lacks one, the future fails with {@link
+     * RaftClientException.Refused} and the code {@code unsupported}; so do {@link #count} and {@link #ttl}.
+     */
+    public CompletableFuture<KeyPage> scan(String prefix, String after, int limit, ScanOption... options) {
+        return keys.scan(prefix, after, limit, List.of(options));
+    }
+
+    /** Returns how many items a scan of a prefix has on all its pages, with a linearizable read. */
+    public CompletableFuture<Long> count(String prefix, ScanOption... options) {
+        return keys.count(prefix, List.of(options));
     }
 
     /** Returns a new transaction: conditions, and what to do if all of them hold. */
@@ -366,7 +437,7 @@ public final class RaftClient implements AutoCloseable {
     /**
      * Joins a lock queue at its end; the first place holds the lock of that name.
      *
-     * @param queue the name, which is a key; the places are keys below it
+     * @param queue the name, one word without {@code =}; the places are keys below it
      * @param text a description of the waiter for people, such as a host name
      * @param atMost how long to wait until it is the first; then the place is released
      */

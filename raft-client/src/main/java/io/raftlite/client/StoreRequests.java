@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates requests for the key-value store, and reads its responses.
@@ -50,16 +51,16 @@ final class StoreRequests {
     }
 
     static ClientRequest set(String key, String value) {
-        return ClientRequest.command("SET " + requireKey(key) + "=" + requireText("value", value));
+        return ClientRequest.command("SET " + requirePlainKey(key) + "=" + requireText("value", value));
     }
 
     static ClientRequest delete(String key) {
-        return ClientRequest.command("DEL " + requireKey(key));
+        return ClientRequest.command("DEL " + requirePlainKey(key));
     }
 
     /** Uses a command if both values are words, because commands are sent together. */
     static ClientRequest compareAndSet(String key, String expected, String value) {
-        requireKey(key);
+        requirePlainKey(key);
         requireText("expected value", expected);
         requireText("new value", value);
         return Keys.isWord(expected) && Keys.isWord(value)
@@ -68,7 +69,7 @@ final class StoreRequests {
     }
 
     static ClientRequest setIfAbsent(String key, String value) {
-        return compareAndSet(requireKey(key), Optional.empty(), requireText("value", value));
+        return compareAndSet(requirePlainKey(key), Optional.empty(), requireText("value", value));
     }
 
     private static ClientRequest compareAndSet(String key, Optional<String> expected, String value) {
@@ -80,35 +81,50 @@ final class StoreRequests {
     }
 
     static ClientRequest increment(String key, long by) {
-        return ClientRequest.command("INCR " + requireKey(key) + " " + by);
+        return ClientRequest.command("INCR " + requirePlainKey(key) + " " + by);
     }
 
     /** Uses a command, because a path cannot contain every key: {@code ..} would lead to another path. */
     static ClientRequest get(String key, ReadOptions options) {
-        String command = "GET " + requireKey(key);
+        String command = "GET " + requirePlainKey(key);
         String parameters = Objects.requireNonNull(options, "options").parameters();
         return parameters.isEmpty() ? ClientRequest.command(command) : ClientRequest.command(command, parameters);
     }
 
-    static ClientRequest scan(String prefix, String after, int limit) {
+    static ClientRequest scan(String prefix, String after, int limit, String parameters) {
         if (limit < 1 || limit > MAX_KEYS) {
             throw invalid(
                     "a page has 1 to 1,000 keys, not " + limit,
                     "ask for the next page after the last key: KeyPage.next()");
         }
         return ClientRequest.get("/api/v1/kv?prefix=" + encode(requireText("prefix", prefix)) + "&after="
-                + encode(requireText("key after which to begin", after)) + "&limit=" + limit);
+                + encode(requireText("key after which to begin", after)) + "&limit=" + limit + "&binary=true"
+                + parameters);
     }
 
     static String encode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
+    /** Returns whether a text command can have a key. Others are left to {@link #requireKey}. */
+    static boolean isPlain(@Nullable String key) {
+        return key == null || key.isEmpty() || Keys.isPlain(key);
+    }
+
     static String requireKey(String key) {
-        if (!Keys.isKey(Objects.requireNonNull(key, "key"))) {
-            throw invalid("a key is one word without '=', unlike '" + key + "'", "choose another key");
+        if (Objects.requireNonNull(key, "key").isEmpty()) {
+            throw invalid("a key cannot be empty", "choose another key");
         }
         return requireText("key", key);
+    }
+
+    static String requirePlainKey(String key) {
+        if (!Keys.isPlain(requireKey(key))) {
+            throw invalid(
+                    "counters and locks need a key of one word without '=', unlike '" + key + "'",
+                    "choose another key");
+        }
+        return key;
     }
 
     static String requireText(String what, String text) {
@@ -152,11 +168,23 @@ final class StoreRequests {
         throw no;
     }
 
+    /** Throws the failure of a compare-and-set again. A binary value is no error there: it differs from every text. */
+    static NodeResponse binaryIsUnequal(Throwable failure) {
+        RaftClientException reason = ClientFutures.toClientException(failure);
+        throw reason.code().equals(StoreValues.NOT_TEXT) ? new No("NO", "compare-failed", "") : reason;
+    }
+
     static KeyPage page(JsonObject json) {
-        List<KeyPage.Item> items = Json.objects(json, "items").stream()
-                .map(item -> new KeyPage.Item(
-                        Json.string(item, "key"), Json.string(item, "value"), Json.number(item, "version")))
-                .toList();
+        List<KeyPage.Item> items =
+                Json.objects(json, "items").stream().map(StoreRequests::item).toList();
         return new KeyPage(items, Json.optional(json, "next"));
+    }
+
+    static KeyPage.Item item(JsonObject json) {
+        return new KeyPage.Item(
+                Json.string(json, "key"),
+                StoreValues.of(json).orElse(""),
+                Json.number(json, "version"),
+                StoreValues.isBinary(json));
     }
 }

@@ -6,6 +6,8 @@ import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.KnownIncarnation;
 import io.raftlite.client.http.NodeResponse;
 import io.raftlite.client.text.Json;
+import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.Content;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -25,11 +27,13 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>Reads return what was there before the transaction; then the other steps are done in order. A transaction has at
- * most 1,000 conditions and steps, and 1 MiB. Methods throw {@link RaftClientException.InvalidCommand} for a key that is not one word without
- * {@code =}. Not thread-safe.
+ * most 1,000 conditions and steps, and 1 MiB. Methods throw {@link RaftClientException.InvalidCommand} for an empty key. Not thread-safe.
+ *
+ * <p>A binary value, a key that is not one word without {@code =}, and a delete by prefix raise the store to version 4, from which there is
+ * no way back to release 1.5. While a member is older or down, that fails with {@link RaftClientException.Refused} and the code {@code conflict}.
  */
 public final class Transaction {
-    private static final String PATH = "/api/v1/txn";
+    private static final String PATH = "/api/v1/txn?binary=true";
 
     private final ClientContext cluster;
     private final KnownIncarnation incarnation;
@@ -37,6 +41,9 @@ public final class Transaction {
     private final JsonArray steps = new JsonArray();
     private final Set<Lease> used = new LinkedHashSet<>();
     private boolean hasVersion;
+
+    /** Whether it has anything that release 1.5 lacks. */
+    private boolean isExtended;
 
     /** @param incarnation the cluster incarnation of the versions in its conditions */
     Transaction(ClientContext cluster, KnownIncarnation incarnation) {
@@ -46,9 +53,31 @@ public final class Transaction {
 
     /** Requires that a key has this value. */
     public Transaction ifValue(String key, String value) {
-        JsonObject condition = condition(key);
-        condition.addProperty("value", StoreRequests.requireText("value", value));
+        return with(text(value), condition(key));
+    }
+
+    /** Requires that a key has these bytes. */
+    public Transaction ifBytes(String key, byte[] value) {
+        return with(content(value), condition(key));
+    }
+
+    private static Content text(String value) {
+        return Content.of(StoreRequests.requireText("value", value));
+    }
+
+    private static Content content(byte[] value) {
+        return Content.of(Objects.requireNonNull(value, "value"));
+    }
+
+    private Transaction with(Content value, JsonObject part) {
+        part.addProperty(value.field(), value.toString());
+        isExtended |= value.isBinary();
         return this;
+    }
+
+    private String key(String key) {
+        isExtended |= !Keys.isPlain(StoreRequests.requireKey(key));
+        return key;
     }
 
     /** Requires that a key has no value. */
@@ -71,40 +100,75 @@ public final class Transaction {
     }
 
     private JsonObject condition(String key) {
-        JsonObject condition = Json.of("key", StoreRequests.requireKey(key));
+        JsonObject condition = Json.of("key", key(key));
         conditions.add(condition);
         return condition;
     }
 
     /** Sets the value of a key, which then belongs to no lease. */
     public Transaction set(String key, String value) {
-        step("set", StoreRequests.requireKey(key)).addProperty("value", StoreRequests.requireText("value", value));
-        return this;
+        return with(text(value), step("set", key(key)));
+    }
+
+    /** Like {@link #set(String, String)}, for any bytes. They are copied. */
+    public Transaction setBytes(String key, byte[] value) {
+        return with(content(value), step("set", key(key)));
     }
 
     /** Sets the value of a key that expires after this time, 1 second to 365 days, unless it is set again. */
     public Transaction set(String key, String value, Duration ttl) {
+        return expiring(key, text(value), ttl);
+    }
+
+    /** Like {@link #set(String, String, Duration)}, for any bytes. */
+    public Transaction setBytes(String key, byte[] value, Duration ttl) {
+        return expiring(key, content(value), ttl);
+    }
+
+    private Transaction expiring(String key, Content value, Duration ttl) {
         LeaseRenewer.requireTtl(ttl);
-        JsonObject step = step("set", StoreRequests.requireKey(key));
-        step.addProperty("value", StoreRequests.requireText("value", value));
+        JsonObject step = step("set", key(key));
+        with(value, step);
         step.addProperty("ttl", LeaseRenewer.text(ttl));
         return this;
     }
 
     /** Sets the value of a key that is deleted when the lease ends. */
     public Transaction set(String key, String value, Lease lease) {
-        return owned("set", StoreRequests.requireKey(key), value, lease);
+        return owned("set", key(key), text(value), lease);
+    }
+
+    /** Like {@link #set(String, String, Lease)}, for any bytes. */
+    public Transaction setBytes(String key, byte[] value, Lease lease) {
+        return owned("set", key(key), content(value), lease);
     }
 
     /** Removes a key, if it has a value. */
     public Transaction delete(String key) {
-        step("delete", StoreRequests.requireKey(key));
+        step("delete", key(key));
+        return this;
+    }
+
+    /** Removes all keys that begin with a prefix, also those of leases and locks. It cannot be empty: see {@link #deleteAll}. */
+    public Transaction deletePrefix(String prefix) {
+        if (StoreRequests.requireText("prefix", prefix).isEmpty()) {
+            throw StoreRequests.invalid("the prefix is empty", "to remove every key: Transaction.deleteAll()");
+        }
+        isExtended = true;
+        step("deletePrefix", prefix);
+        return this;
+    }
+
+    /** Removes every key of the store. */
+    public Transaction deleteAll() {
+        isExtended = true;
+        step("deletePrefix", "").addProperty("all", true);
         return this;
     }
 
     /** Reads a key as it is before the transaction: {@link TransactionResult#value}. */
     public Transaction get(String key) {
-        step("get", StoreRequests.requireKey(key));
+        step("get", key(key));
         return this;
     }
 
@@ -113,12 +177,12 @@ public final class Transaction {
      * with 20 digits, so it comes after all earlier ones.
      */
     public Transaction append(String prefix, String value, Lease lease) {
-        return owned("append", StoreRequests.requireKey(prefix), value, lease);
+        return owned("append", key(prefix), text(value), lease);
     }
 
-    private Transaction owned(String verb, String key, String value, Lease lease) {
+    private Transaction owned(String verb, String key, Content value, Lease lease) {
         JsonObject step = step(verb, key);
-        step.addProperty("value", StoreRequests.requireText("value", value));
+        with(value, step);
         step.addProperty("lease", Objects.requireNonNull(lease, "lease").id());
         used.add(lease);
         return this;
@@ -136,9 +200,12 @@ public final class Transaction {
      * transactions; until then it is refused, and nothing changes.
      */
     public CompletableFuture<TransactionResult> submit() {
+        return cluster.calls().begin(this::send, TransactionResult::of);
+    }
+
+    CompletableFuture<NodeResponse> send() {
         if (steps.isEmpty()) {
-            return CompletableFuture.failedFuture(
-                    StoreRequests.invalid("the transaction has no step", "add one, such as set(key, value)"));
+            throw StoreRequests.invalid("the transaction has no step", "add one, such as set(key, value)");
         }
         JsonObject body = new JsonObject();
         if (!conditions.isEmpty()) {
@@ -150,7 +217,8 @@ public final class Transaction {
         ClientRequest request = hasVersion ? keyed.of(incarnation) : keyed;
         CompletableFuture<?> open =
                 CompletableFuture.allOf(used.stream().map(Lease::opened).toArray(CompletableFuture<?>[]::new));
-        return cluster.calls().begin(() -> open.thenCompose(done -> send(request)), TransactionResult::of);
+        CompletableFuture<NodeResponse> response = open.thenCompose(done -> send(request));
+        return isExtended ? response.exceptionallyCompose(failure -> OlderNodes.explain(failure, cluster)) : response;
     }
 
     private CompletableFuture<NodeResponse> send(ClientRequest request) {

@@ -14,19 +14,44 @@ import java.util.Optional;
  * @param results a key for each step, in order; empty if a condition failed
  * @param failed the keys whose conditions failed, as they are; empty if it was done
  * @param index the index of the transaction in the log; 0 if a condition failed
+ * @param term the term of the leader that accepted it; 0 if a condition failed
+ * @param deleted how many keys its steps have removed
  */
-public record TransactionResult(boolean isDone, List<KeyState> results, List<KeyState> failed, long index) {
+public record TransactionResult(
+        boolean isDone, List<KeyState> results, List<KeyState> failed, long index, long term, long deleted) {
     /**
      * A key after a step, or one whose condition failed.
      *
-     * @param key the key; for {@link Transaction#append} the new one
+     * @param key the key, or a deleted prefix; for {@link Transaction#append} the new key
      * @param value the value that was read; empty if it has none, and for steps that change it
      * @param version the index of its last change; 0 if it has no value
+     * @param isBinary whether the value is not UTF-8. The constructor then takes it in base64
      */
-    public record KeyState(String key, Optional<String> value, long version) {
+    public record KeyState(String key, Optional<String> value, long version, boolean isBinary) {
         public KeyState {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(value, "value");
+        }
+
+        /** Creates a key without a binary value. */
+        public KeyState(String key, Optional<String> value, long version) {
+            this(key, value, version, false);
+        }
+
+        /**
+         * Returns the value as text.
+         *
+         * @throws RaftClientException.Refused with the code {@code not-text} if it is binary
+         */
+        @Override
+        public Optional<String> value() {
+            StoreValues.requireText(key, isBinary);
+            return value;
+        }
+
+        /** Returns a copy of the value's bytes; those of a text are UTF-8. */
+        public Optional<byte[]> bytes() {
+            return value.map(present -> StoreValues.bytes(present, isBinary));
         }
     }
 
@@ -35,25 +60,57 @@ public record TransactionResult(boolean isDone, List<KeyState> results, List<Key
         failed = List.copyOf(failed);
     }
 
-    /** Returns what {@link Transaction#get} read; empty if the key had no value, or a condition failed. */
+    /** Creates an outcome without its term and its number of removed keys. */
+    public TransactionResult(boolean isDone, List<KeyState> results, List<KeyState> failed, long index) {
+        this(isDone, results, failed, index, 0, 0);
+    }
+
+    /**
+     * Returns what {@link Transaction#get} read; empty if the key had no value, or a condition failed.
+     *
+     * @throws RaftClientException.Refused with the code {@code not-text} if it is binary
+     */
     public Optional<String> value(String key) {
+        return read(key).flatMap(KeyState::value);
+    }
+
+    /** Like {@link #value}, for any bytes. */
+    public Optional<byte[]> bytes(String key) {
+        return read(key).flatMap(KeyState::bytes);
+    }
+
+    private Optional<KeyState> read(String key) {
         return results.stream()
-                .filter(result -> result.key.equals(key))
-                .flatMap(result -> result.value.stream())
+                .filter(result -> result.key.equals(key) && result.value.isPresent())
                 .findFirst();
     }
 
     static TransactionResult of(NodeResponse response) {
         JsonObject json = response.json();
         return response.isSuccess()
-                ? new TransactionResult(true, keys(json, "results"), List.of(), Json.number(json, "index"))
+                ? new TransactionResult(
+                        true,
+                        keys(json, "results"),
+                        List.of(),
+                        Json.number(json, "index"),
+                        Json.number(json, "term"),
+                        deleted(json))
                 : new TransactionResult(false, List.of(), keys(json, NodeResponse.FAILED), 0);
+    }
+
+    private static long deleted(JsonObject json) {
+        return Json.objects(json, "results").stream()
+                .mapToLong(step -> Json.optionalNumber(step, "count").orElse(Json.isTrue(step, "deleted") ? 1 : 0))
+                .sum();
     }
 
     private static List<KeyState> keys(JsonObject json, String field) {
         return Json.objects(json, field).stream()
-                .map(key ->
-                        new KeyState(Json.string(key, "key"), Json.optional(key, "value"), Json.number(key, "version")))
+                .map(key -> new KeyState(
+                        Json.string(key, "key"),
+                        StoreValues.of(key),
+                        Json.number(key, "version"),
+                        StoreValues.isBinary(key)))
                 .toList();
     }
 }

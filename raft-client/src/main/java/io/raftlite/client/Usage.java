@@ -35,7 +35,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
     /** The waiters of a lock are keys with a lease: its name, a slash, and the token. */
     private static final Pattern WAITER_KEY = Pattern.compile("(.+)/(\\d{20})", Pattern.DOTALL);
 
-    private static final String KEYS = "/api/v1/kv?leased=true&limit=1000";
+    private static final String KEYS = "/api/v1/kv?leased=true&binary=true&limit=1000";
 
     /**
      * The clients of a node.
@@ -148,7 +148,7 @@ public record Usage(List<Node> nodes, List<Lock> locks, String witness) {
             }
             for (KeyPage.Item item : page.items()) {
                 Matcher waiter = WAITER_KEY.matcher(item.key());
-                if (!waiter.matches()) {
+                if (!waiter.matches() || item.isBinary()) {
                     continue;
                 }
                 // The keys come in their order, so the holder is the first.

@@ -82,13 +82,13 @@ final class WatchStream {
     private record Known(long version, long hash) {
         private static final long FACTOR = 0x100000001b3L;
 
-        private static Known of(long version, String value) {
+        private static Known of(KeyChange change) {
             // FNV-1a with 64 bits: those of String.hashCode are too few to distinguish all values.
             long hash = 0xcbf29ce484222325L;
-            for (int i = 0; i < value.length(); i++) {
-                hash = (hash ^ value.charAt(i)) * FACTOR;
+            for (byte next : change.bytes().orElseThrow()) {
+                hash = (hash ^ Byte.toUnsignedInt(next)) * FACTOR;
             }
-            return new Known(version, hash);
+            return new Known(change.index(), hash);
         }
     }
 
@@ -394,13 +394,14 @@ final class WatchStream {
                 // What has changed after the bound comes in the stream.
                 if (range.contains(item.key()) && (knowsAll || item.version() <= bound)) {
                     Known last = known.get(item.key());
-                    Known now = Known.of(item.version(), item.value());
+                    KeyChange change = item.asChange();
+                    Known now = Known.of(change);
                     if (!hasTooMany) {
                         found.put(item.key(), now);
                         foundBytes += bytes(item.key());
                     }
                     if (reportsDifferences && (last == null || last.hash != now.hash)) {
-                        changes.add(new KeyChange(item.key(), Optional.of(item.value()), item.version()));
+                        changes.add(change);
                     }
                 }
             }
@@ -451,13 +452,13 @@ final class WatchStream {
                 continue;
             }
             changed.add(key);
-            Optional<String> value = isDeleted ? Optional.empty() : Optional.of(Json.string(change, "value"));
-            if (value.isPresent() && !hasTooMany) {
-                knownBytes += known.put(key, Known.of(event.id(), value.get())) == null ? bytes(key) : 0;
+            KeyChange next = new KeyChange(key, StoreValues.of(change), event.id(), StoreValues.isBinary(change));
+            if (!isDeleted && !hasTooMany) {
+                knownBytes += known.put(key, Known.of(next)) == null ? bytes(key) : 0;
             } else if (known.remove(key) != null) {
                 knownBytes -= bytes(key);
             }
-            changes.add(new KeyChange(key, value, event.id()));
+            changes.add(next);
         }
         if (knownBytes > maxKnownBytes && !hasTooMany) {
             forget(known, event.id());

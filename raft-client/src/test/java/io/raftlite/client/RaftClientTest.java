@@ -77,7 +77,7 @@ class RaftClientTest {
 
         try (RaftClient client = measured.build()) {
             client.submit("SET x=100").join();
-            assertThat(client.set("a key", "1")).isCompletedExceptionally();
+            assertThat(client.set("", "1")).isCompletedExceptionally();
         }
 
         assertThat(outcomes).containsExactly("done", "invalid-command");
@@ -200,9 +200,9 @@ class RaftClientTest {
     }
 
     @Test
-    void get_refuses_a_key_of_two_words() {
+    void get_refuses_the_empty_key() {
         try (RaftClient client = client(first.url())) {
-            assertThatThrownBy(client.get("a b")::join).hasCauseInstanceOf(InvalidCommand.class);
+            assertThatThrownBy(client.get("")::join).hasCauseInstanceOf(InvalidCommand.class);
         }
     }
 
@@ -375,7 +375,7 @@ class RaftClientTest {
 
         assertThat(first.received("/api/v1/kv"))
                 .extracting(FakeNode.Received::pathAndQuery)
-                .containsExactly("/api/v1/kv?prefix=a%2F&after=a%20b&limit=1&forward=false");
+                .containsExactly("/api/v1/kv?prefix=a%2F&after=a%20b&limit=1&binary=true&forward=false");
     }
 
     @Test

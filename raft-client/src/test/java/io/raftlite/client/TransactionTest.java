@@ -172,7 +172,7 @@ class TransactionTest {
 
     @Test
     void what_is_no_key_and_no_time_to_live_is_refused_at_once() {
-        assertThatThrownBy(() -> client.transaction().set("a b", "x")).isInstanceOf(InvalidCommand.class);
+        assertThatThrownBy(() -> client.transaction().deletePrefix("")).isInstanceOf(InvalidCommand.class);
         assertThatThrownBy(() -> client.transaction().ifAbsent("")).isInstanceOf(InvalidCommand.class);
         assertThatThrownBy(() -> client.transaction().set("a", "x", Duration.ZERO))
                 .isInstanceOf(InvalidCommand.class)

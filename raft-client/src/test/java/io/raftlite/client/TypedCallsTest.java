@@ -108,18 +108,38 @@ class TypedCallsTest {
         node.on("/submit", ok("OK", 7, 2));
 
         List<CompletableFuture<?>> calls = List.of(
-                client.set("role=admin", "x"),
+                client.set("a \ud800", "x"),
                 client.set("", "x"),
                 client.set("x", "\ud800"),
-                client.delete("a b"),
+                client.deletePrefix(""),
                 client.increment("a\t5", 1),
                 client.scan("", "", 0),
                 client.scan("", "", 1_001),
-                client.compareAndSet("a b", "old", "new"),
+                client.compareAndSet("", "old", "new"),
                 client.compareAndSet("x", "old", "\ud800 text"),
                 client.setIfAbsent("", "new"));
 
         assertThat(calls).allSatisfy(call -> assertThatThrownBy(call::join).hasCauseInstanceOf(InvalidCommand.class));
         assertThat(commands()).isEmpty();
+    }
+
+    @Test
+    void bytes_that_are_text_under_a_plain_key_use_the_command_of_every_release() {
+        node.on("/submit", ok("OK", 7, 2));
+
+        client.setBytes("x", new byte[] {'a'}).join();
+
+        assertThat(commands()).containsExactly("{\"command\":\"SET x=a\"}");
+    }
+
+    @Test
+    void a_listing_that_does_not_repeat_its_option_is_refused() {
+        node.on("/api/v1/kv", new FakeNode.Response(200, "{\"items\":[],\"next\":null}"));
+
+        List<CompletableFuture<?>> calls =
+                List.of(client.scan("a/", "", 9, ScanOption.CHILDREN), client.count("a/"), client.ttl("a"));
+
+        assertThat(calls)
+                .allSatisfy(call -> assertThatThrownBy(call::join).hasMessageContaining("a release before 1.6"));
     }
 }

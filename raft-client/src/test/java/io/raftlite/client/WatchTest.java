@@ -95,7 +95,10 @@ class WatchTest {
         node.awaitSilenced();
         assertThat(node.received(WATCH))
                 .extracting(Received::pathAndQuery)
-                .containsExactly(WATCH + "?prefix=a%2F", WATCH + "?prefix=a%2F&from=7", WATCH + "?prefix=a%2F&from=12");
+                .containsExactly(
+                        WATCH + "?prefix=a%2F&binary=true",
+                        WATCH + "?prefix=a%2F&binary=true&from=7",
+                        WATCH + "?prefix=a%2F&binary=true&from=12");
         assertThat(watch.index()).isEqualTo(12);
     }
 
@@ -274,7 +277,7 @@ class WatchTest {
         assertThat(next(1)).containsExactly(change("k", "x", 7));
         node.awaitSilenced();
         assertThat(second.position()).isEqualTo("7-b-c");
-        assertThat(node.received(WATCH).get(2).pathAndQuery()).isEqualTo(WATCH + "?key=k&from=5");
+        assertThat(node.received(WATCH).get(2).pathAndQuery()).isEqualTo(WATCH + "?key=k&binary=true&from=5");
         assertThatThrownBy(() -> client.watch("k", kept, notified::add))
                 .isInstanceOfSatisfying(
                         Refused.class, refusal -> assertThat(refusal.code()).isEqualTo("history-gone"));

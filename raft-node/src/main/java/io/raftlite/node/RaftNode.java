@@ -105,7 +105,7 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     /**
      * Checks whether a node could start, and changes nothing. A program with its own state machine {@linkplain #check(NodeConfig,
-     * StateMachine) passes that too}: without it, data is refused once its version has risen.
+     * StateMachine) passes that too}: without it, the data is checked against the versions of the store.
      *
      * @return the id of its cluster
      * @throws NodeException saying what to do, if it could not

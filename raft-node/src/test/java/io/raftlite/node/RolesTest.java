@@ -69,6 +69,7 @@ class RolesTest {
               POST /groups/orders/submit /groups/orders/api/v1/submit-batch /groups/orders/api/v1/txn
             read write tenant admin
               GET G/api/v1/digest /groups/orders/api/v1/kv /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/watch
+              GET /groups/orders/api/v1/export
               POST /groups/sums/api/v1/machine/read
             prefix write tenant admin
               POST G/api/v1/sessions /groups/orders/api/v1/compare-and-set

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * constants of an enum, the first components of a record, the subclasses of a sealed type.
  */
 final class PublicApi {
-    private static final Pattern OURS = Pattern.compile("io\\.raftlite\\.[\\w.$]+");
+    private static final Pattern OURS = Pattern.compile("io\\.raftlite(\\.[\\w$]+)+");
     private static final Pattern NOT_PROMISED = Pattern.compile("\\b(synchronized|native|transient|volatile) ");
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 

@@ -73,7 +73,7 @@ final class LockAttempt {
         waiter = applied.index();
         if (isLeaving) {
             leave();
-        } else if (result.items().get(0).text().isEmpty() && !applied.replayed()) {
+        } else if (result.items().get(0).value().isEmpty() && !applied.replayed()) {
             hold();
         } else {
             poll(Consistency.STALE, waiter);

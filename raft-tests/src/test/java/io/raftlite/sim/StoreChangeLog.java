@@ -5,6 +5,7 @@ import io.raftlite.node.kv.KeyValueMachine;
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,8 @@ final class StoreChangeLog implements SimulatedStore.Listener {
 
     private final KeyValueMachine model = new KeyValueMachine(new ChangeListener() {
         @Override
-        public void changed(long index, String key, @Nullable String value) {
-            changes.add(new Change(index, key, Optional.ofNullable(value)));
+        public void changed(long index, String key, @Nullable Content value) {
+            changes.add(new Change(index, key, Optional.ofNullable(value).map(Content::text)));
         }
 
         @Override

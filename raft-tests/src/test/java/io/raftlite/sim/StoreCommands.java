@@ -7,6 +7,7 @@ import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransaction.Test;
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class StoreCommands {
         String key = random.oneOf(KEYS);
         return switch ((int) random.between(0, 3)) {
             case 0 -> Condition.ofVersion(key, 0);
-            case 1 -> new Condition(key, Test.OTHER_VERSION, "", List.of(0L, random.between(1, 50)));
+            case 1 -> new Condition(key, Test.OTHER_VERSION, Content.EMPTY, List.of(0L, random.between(1, 50)));
             default -> Condition.ofValue(key, random.oneOf(VALUES));
         };
     }

@@ -23,8 +23,10 @@ import okio.Okio;
  * @param keys the number of keys, if it is the backup of a store
  */
 public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> keys) {
-    /** The magic bytes of a key-value store's content. A u64 with the number of keys follows. */
+    /** The magic bytes of a key-value store's content, and its format. A u64 with the number of keys follows. */
     private static final String STORE = "RLKV\1";
+
+    private static final String STORE_WITH_BINARY = "RLKV\2";
 
     /**
      * Reads the whole file.
@@ -87,7 +89,8 @@ public record BackupFile(String cluster, BackupOrigin origin, Optional<Long> key
     private static Optional<Long> keys(Path file) throws IOException {
         try (DataInputStream content = new DataInputStream(BackupFormat.content(file))) {
             String magic = new String(content.readNBytes(STORE.length()), StandardCharsets.US_ASCII);
-            return magic.equals(STORE) && content.available() > 0 ? Optional.of(content.readLong()) : Optional.empty();
+            boolean isStore = magic.equals(STORE) || magic.equals(STORE_WITH_BINARY);
+            return isStore && content.available() > 0 ? Optional.of(content.readLong()) : Optional.empty();
         }
     }
 

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 /** Requests the status of all nodes at once, and combines the responses. */
 public final class StatusCollector {
 
-    /** A linearizable read, which any node forwards to the leader; no key begins with a space. */
-    private static final String PROBE_READ = "/api/v1/kv?prefix=%20&limit=1";
+    /** A linearizable read, which any node forwards to the leader. Few keys begin with a space, and it needs no value. */
+    private static final String PROBE_READ = "/api/v1/kv?prefix=%20&limit=1&keys=true";
 
     /** Rounds of discovery: the endpoints, the hosts of the group, its members, and the members that those name. */
     private static final int MAX_ROUNDS = 4;

@@ -151,11 +151,11 @@ final class FastPath {
         String verb = end < 0 ? first : first.substring(0, end);
         return switch (first) {
             case "get" ->
-                others.size() == 1 && Keys.isKey(others.get(0))
+                others.size() == 1 && Keys.isPlain(others.get(0))
                         ? Optional.of("GET " + others.get(0))
                         : Optional.empty();
             case "set" ->
-                others.size() == 2 && Keys.isKey(others.get(0))
+                others.size() == 2 && Keys.isPlain(others.get(0))
                         ? Optional.of("SET " + String.join("=", others))
                         : Optional.empty();
             case "del" -> areKeys(others) ? Optional.of("DEL " + String.join(" ", others)) : Optional.empty();
@@ -168,7 +168,7 @@ final class FastPath {
 
     private static boolean areKeys(List<String> words) {
         for (String word : words) {
-            if (!Keys.isKey(word)) {
+            if (!Keys.isPlain(word)) {
                 return false;
             }
         }

@@ -1,9 +1,14 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.Consistency;
-import io.raftlite.client.KeyChange;
+import io.raftlite.client.RaftClient;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.Content;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -14,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "get", description = "Prints the value of a key. Exit code 1 if it has none.")
 final class GetCommand extends Subcommand {
 
-    @Parameters(paramLabel = "KEY", description = "one word without =")
+    @Parameters(paramLabel = "KEY", description = "the key")
     private String key = "";
 
     @Option(
@@ -34,8 +39,17 @@ final class GetCommand extends Subcommand {
             description = "print each new value too, until Ctrl-C")
     private boolean watch;
 
+    @Option(
+            names = "--binary",
+            description =
+                    "write the bytes unchanged, without a line end; JSON and --watch have binary values in base64")
+    private boolean binary;
+
+    @Option(names = "--ttl", description = "print the seconds that are left of the key's TTL or lease instead, or none")
+    private boolean ttl;
+
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (minIndex < 0) {
             throw new UsageException("--min-index " + minIndex + " is negative", "use 0 for any index");
         }
@@ -44,24 +58,70 @@ final class GetCommand extends Subcommand {
                     "--consistency and --min-index do not go with --watch",
                     "leave them out: each new value is printed");
         }
+        if (ttl && (watch || binary || minIndex != 0 || consistency != Consistency.LINEARIZABLE)) {
+            throw new UsageException("--ttl goes with no other option of get", "leave them out");
+        }
         CommandContext context = context();
+        KeyLines lines = new KeyLines(binary);
         if (watch) {
-            return new WatchPrinter(context, KeyChange::value, null, "0")
+            return new WatchPrinter(
+                            context, lines, change -> change.bytes().map(value -> lines.value(key, value)), null, "0")
                     .run(listener -> context.client().watch(key, 0, listener));
         }
-        Optional<String> value =
-                CommandContext.await(context.client().get(key, new ReadOptions(consistency, minIndex)));
+        if (ttl) {
+            return printTtl(context);
+        }
+        Optional<byte[]> value = read(context.client());
         if (context.isJson()) {
-            record Found(String key, @Nullable String value) {}
-            context.printJson(new Found(key, value.orElse(null)));
+            context.printJson(lines.json(key, value));
+        } else if (value.isPresent()) {
+            print(context, Content.of(value.get()));
         } else {
-            value.ifPresentOrElse(
-                    context::print,
-                    () -> ClientProgram.printError(
-                            context.err(),
-                            "the key '" + key + "' has no value",
-                            "set it: raft-client set " + DisplayText.shellQuoted(key) + " VALUE"));
+            printMissing(context);
         }
         return value.isPresent() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
+    }
+
+    private Optional<byte[]> read(RaftClient client) {
+        ReadOptions options = new ReadOptions(consistency, minIndex);
+        if (binary || !Keys.isPlain(key)) {
+            return CommandContext.await(client.getBytes(key, options));
+        }
+        return CommandContext.await(client.get(key, options)).map(text -> text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void print(CommandContext context, Content value) throws IOException {
+        if (!binary) {
+            context.print(new KeyLines(false).value(key, value.bytes()));
+        } else if (context.isRaw()) {
+            root().terminal().bytes().write(value.bytes());
+            root().terminal().bytes().flush();
+        } else if (value.isBinary()) {
+            throw new UsageException(
+                    "the value is binary, and would garble this terminal", "send it to a file or a pipe, or add --raw");
+        } else {
+            context.print(value.text());
+        }
+    }
+
+    private int printTtl(CommandContext context) {
+        Optional<Duration> left = CommandContext.await(context.client().ttl(key));
+        if (left.isEmpty()
+                && CommandContext.await(context.client().getBytes(key)).isEmpty()) {
+            printMissing(context);
+            return ExitCode.NEGATIVE_RESULT;
+        }
+        record Left(String key, @Nullable Long ttlMillis) {}
+        context.print(
+                new Left(key, left.map(Duration::toMillis).orElse(null)),
+                left.map(time -> time.toSeconds() + "s").orElse("none"));
+        return ExitCode.DONE;
+    }
+
+    private void printMissing(CommandContext context) {
+        ClientProgram.printError(
+                context.err(),
+                "the key '" + key + "' has no value",
+                "set it: raft-client set " + DisplayText.shellQuoted(key) + " VALUE");
     }
 }

@@ -1,15 +1,19 @@
 package io.raftlite.client.cli;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.KeyPage;
+import io.raftlite.client.ScanOption;
 import io.raftlite.client.Watch;
 import io.raftlite.client.text.DisplayText;
+import io.raftlite.client.text.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,6 +34,20 @@ final class ScanCommand extends Subcommand {
 
     @Option(names = "--after", paramLabel = "KEY", description = "begin after this key")
     private String after = "";
+
+    @Option(
+            names = "--children",
+            description = "list one level: the keys below a further slash are one folder, like app/db/")
+    private boolean children;
+
+    @Option(names = "--keys", description = "list the keys alone")
+    private boolean keys;
+
+    @Option(names = "--count", description = "print only how many there are")
+    private boolean count;
+
+    @Option(names = "--binary", description = "print a binary value as KEY base64 TEXT; otherwise it is an error")
+    private boolean binary;
 
     @Option(
             names = {"-w", "--watch"},
@@ -61,12 +79,29 @@ final class ScanCommand extends Subcommand {
             throw new UsageException(
                     "--limit and --after do not go with --watch", "leave them out, or give a longer prefix");
         }
+        if (watch && (children || keys || count)) {
+            throw new UsageException("--children, --keys and --count do not go with --watch", "leave them out");
+        }
+        if (count && (limit != DEFAULT_LIMIT || !after.isEmpty())) {
+            throw new UsageException("--limit and --after do not go with --count", "leave them out: it counts all");
+        }
         CommandContext context = context();
+        if (count) {
+            record Count(long count) {}
+            long found = CommandContext.await(context.client().count(prefix, options()));
+            context.print(new Count(found), String.valueOf(found));
+            return ExitCode.DONE;
+        }
         if (watch) {
             String command = program;
             Map<String, String> cluster = root().childVariables();
             Supplier<ChildProcess> child = command == null ? null : () -> ChildProcess.ofShell(command, cluster);
-            return new WatchPrinter(context, change -> line(change).map(context::oneLine), child, from)
+            return new WatchPrinter(
+                            context,
+                            lines(),
+                            change -> Optional.of(context.oneLine(lines().line(change.key(), change.bytes()))),
+                            child,
+                            from)
                     .run(listener -> watch(context, listener));
         }
         return scan(context);
@@ -80,22 +115,27 @@ final class ScanCommand extends Subcommand {
         }
     }
 
-    private static Optional<String> line(KeyChange change) {
-        return Optional.of(
-                change.key() + change.value().map(value -> "=" + value).orElse(""));
+    private KeyLines lines() {
+        return new KeyLines(binary);
+    }
+
+    private ScanOption[] options() {
+        return Stream.of(ScanOption.values())
+                .filter(option -> option == ScanOption.KEYS ? keys : children)
+                .toArray(ScanOption[]::new);
     }
 
     /** Prints page after page, so that a large store needs little memory here. Ends when the reader closes the output. */
     private int scan(CommandContext context) {
         Optional<String> next = Optional.of(after);
-        for (long count = 0; next.isPresent() && (limit == 0 || count < limit); ) {
-            int pageSize = limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit - count);
-            KeyPage page = CommandContext.await(context.client().scan(prefix, next.get(), pageSize));
-            print(context, page.items(), count == 0);
+        for (long printed = 0; next.isPresent() && (limit == 0 || printed < limit); ) {
+            int pageSize = limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit - printed);
+            KeyPage page = CommandContext.await(context.client().scan(prefix, next.get(), pageSize, options()));
+            print(context, page.items(), printed == 0);
             if (context.out().checkError()) {
                 return ExitCode.DONE;
             }
-            count += page.items().size();
+            printed += page.items().size();
             next = page.next();
         }
         if (context.isJson()) {
@@ -106,18 +146,38 @@ final class ScanCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    private static void print(CommandContext context, List<KeyPage.Item> items, boolean isFirst) {
+    private void print(CommandContext context, List<KeyPage.Item> items, boolean isFirst) {
         switch (context.format()) {
-            case text -> items.forEach(item -> context.printLine(item.key() + "=" + item.value()));
+            case text -> items.forEach(item -> context.printLine(lines().line(item.key(), value(item))));
             case json -> {
                 context.out().print(isFirst ? "{\"items\":[" : items.isEmpty() ? "" : ",");
-                context.out().print(items.stream().map(context::json).collect(Collectors.joining(",")));
+                context.out()
+                        .print(items.stream().map(this::json).map(context::json).collect(Collectors.joining(",")));
             }
             case table -> {
                 Table table = new Table("KEY", "VALUE", "VERSION");
-                items.forEach(item -> table.row(item.key(), item.value(), item.version()));
+                items.forEach(
+                        item -> table.row(KeyLines.key(item.key()), cell(item), item.isFolder() ? "" : item.version()));
                 table.lines().stream().skip(isFirst ? 0 : 1).forEach(context::printRaw);
             }
         }
+    }
+
+    private Optional<byte[]> value(KeyPage.Item item) {
+        return keys || item.isFolder() ? Optional.empty() : Optional.of(item.bytes());
+    }
+
+    private String cell(KeyPage.Item item) {
+        return value(item).map(bytes -> lines().value(item.key(), bytes)).orElse("");
+    }
+
+    private JsonObject json(KeyPage.Item item) {
+        JsonObject json = value(item).isEmpty() ? Json.of("key", item.key()) : lines().json(item.key(), value(item));
+        if (item.isFolder()) {
+            json.addProperty("folder", true);
+        } else {
+            json.addProperty("version", item.version());
+        }
+        return json;
     }
 }

@@ -1,7 +1,9 @@
 package io.raftlite.client.cli;
 
+import io.raftlite.client.Applied;
 import io.raftlite.client.text.DisplayText;
 import io.raftlite.client.text.Keys;
+import io.raftlite.protocol.Content;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,27 +30,44 @@ final class SetCommand extends Subcommand {
             description = "read the value from this file, without the end of its last line")
     private @Nullable Path file;
 
+    @Option(names = "--binary", description = "store the bytes of the file or of standard input unchanged")
+    private boolean binary;
+
     @Override
     public Integer call() throws IOException {
-        String command = command();
-        return new Submitter(context()).submit(command, root().fastPath());
-    }
-
-    private String command() throws IOException {
         if (words.size() == 1 && words.get(0).indexOf('=') > 0 && file == null) {
-            return "SET " + words.get(0);
+            return new Submitter(context()).submit("SET " + words.get(0), root().fastPath());
         }
-        if (words.isEmpty() || !Keys.isKey(words.get(0))) {
-            throw new UsageException(
-                    words.isEmpty()
-                            ? "there is no key"
-                            : "a key is one word without '=', unlike '" + words.get(0) + "'",
-                    "raft-client set KEY VALUE");
+        String key = key();
+        Content value = value(key, words.subList(1, words.size()));
+        Submitter submitter = new Submitter(context());
+        if (Keys.isPlain(key) && !value.isBinary()) {
+            return submitter.submit("SET " + key + "=" + value.text(), root().fastPath());
         }
-        return "SET " + words.get(0) + "=" + value(words.get(0), words.subList(1, words.size()));
+        Applied applied = CommandContext.await(context().client().setBytes(key, value.bytes()));
+        if (key.contains("=") && !hasDashes()) {
+            context().note("note: the key is " + KeyLines.key(key) + ", with its =");
+        }
+        return submitter.printDone(applied.result(), applied.index(), applied.term());
     }
 
-    private String value(String key, List<String> values) throws IOException {
+    private String key() {
+        if (words.isEmpty() || words.get(0).isEmpty()) {
+            throw new UsageException("there is no key", "raft-client set KEY VALUE");
+        }
+        if (words.size() > 1 && words.stream().allMatch(word -> word.indexOf('=') > 0) && !hasDashes()) {
+            throw new UsageException(
+                    "these words look like several keys with their values; nothing was done",
+                    "set each alone; if the key has a =: raft-client set -- KEY VALUE");
+        }
+        return words.get(0);
+    }
+
+    private boolean hasDashes() {
+        return root().terminal().arguments().contains("--");
+    }
+
+    private Content value(String key, List<String> values) throws IOException {
         if (values.size() + (file == null ? 0 : 1) > 1) {
             throw new UsageException(
                     "there is more than one value for '" + key + "'; nothing was done",
@@ -58,17 +77,22 @@ final class SetCommand extends Subcommand {
                             : "give the value or a file");
         }
         if (file != null || values.equals(List.of(STANDARD_INPUT))) {
-            try (TextInput input = TextInput.open(
-                    file == null ? Path.of(STANDARD_INPUT) : file,
-                    root().terminal().in())) {
-                return input.all();
-            }
+            return read(file == null ? Path.of(STANDARD_INPUT) : file);
         }
         if (values.isEmpty()) {
             throw new UsageException(
                     "there is no value for '" + key + "'",
                     "raft-client set " + DisplayText.shellQuoted(key) + " VALUE");
         }
-        return values.get(0);
+        return Content.of(values.get(0));
+    }
+
+    private Content read(Path source) throws IOException {
+        if (binary) {
+            return Content.of(TextInput.bytes(source, root().terminal().in()));
+        }
+        try (TextInput input = TextInput.open(source, root().terminal().in())) {
+            return Content.of(input.all());
+        }
     }
 }

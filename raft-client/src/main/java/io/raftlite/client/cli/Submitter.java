@@ -38,10 +38,9 @@ final class Submitter {
         BareCommand.requirePlainSpaces(command);
         try {
             Applied applied = CommandContext.await(context.client().submit(command, fastPath.idempotencyKey()));
-            record Done(boolean success, String result, long index, long term) {}
-            context.print(new Done(true, applied.result(), applied.index(), applied.term()), applied.result());
+            int exitCode = printDone(applied.result(), applied.index(), applied.term());
             noteForeignVerb(command);
-            return ExitCode.DONE;
+            return exitCode;
         } catch (No printNegativeResult) {
             return printNegativeResult(printNegativeResult);
         } catch (Unavailable | Refused notDone) {
@@ -54,6 +53,13 @@ final class Submitter {
             }
             throw notDone;
         }
+    }
+
+    /** Prints the result of a write; returns the exit code. */
+    int printDone(String result, long index, long term) {
+        record Done(boolean success, String result, long index, long term) {}
+        context.print(new Done(true, result, index, term), result);
+        return ExitCode.DONE;
     }
 
     private void noteForeignVerb(String command) {

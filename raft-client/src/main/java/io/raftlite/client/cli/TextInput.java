@@ -46,14 +46,27 @@ final class TextInput implements AutoCloseable {
      * @throws UsageException if there is no such file
      */
     static TextInput open(Path file, InputStream standardInput) throws IOException {
-        if (file.toString().equals("-")) {
-            return standard(standardInput);
+        return file.toString().equals("-") ? standard(standardInput) : new TextInput(openFile(file), file.toString());
+    }
+
+    /** Returns the unchanged bytes of a file, or of standard input; throws like {@link #open}. */
+    static byte[] bytes(Path file, InputStream standardInput) throws IOException {
+        try (TextInput input = open(file, standardInput)) {
+            byte[] bytes = input.in.readNBytes(MAX_LENGTH + 1);
+            if (bytes.length > MAX_LENGTH) {
+                throw new UsageException(
+                        input.name + " has more than " + MAX_LENGTH + " bytes", "a value has 1 MiB at most");
+            }
+            return bytes;
         }
+    }
+
+    private static InputStream openFile(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new UsageException("'" + file + "' is a directory", "give the path of a text file");
         }
         try {
-            return new TextInput(Files.newInputStream(file), file.toString());
+            return Files.newInputStream(file);
         } catch (NoSuchFileException missing) {
             throw new UsageException("there is no file " + file, "give the path of a text file");
         }

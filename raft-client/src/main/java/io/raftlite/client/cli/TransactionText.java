@@ -10,9 +10,12 @@ import io.raftlite.client.Transaction;
 import io.raftlite.client.TransactionResult;
 import io.raftlite.client.TransactionResult.KeyState;
 import io.raftlite.client.text.Json;
+import io.raftlite.client.text.Keys;
 import io.raftlite.common.Durations;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -29,15 +32,18 @@ import java.util.regex.Pattern;
  *   set ann = 90
  *   set bob = 10
  *   for 5m set receipt = "  with blanks around  "
+ *   set "full name" = Ann Lee
+ *   set logo base64 iVBORw==
  *   delete cart
+ *   delete prefix cart/
  *   get rate
  * </pre>
  *
- * <p>White space around a value is not part of it. A value in quotes is read as in JSON.
+ * <p>White space around a value is not part of it. A value in quotes is read as in JSON, and so is a key that needs them.
  */
 final class TransactionText {
-    private static final String KEY = "(?<key>[^\\s=]+)";
-    private static final String VALUE = "\\s*=\\s*(?<value>.*)";
+    private static final String KEY = "(?<key>\"(?:[^\"\\\\]++|\\\\.)++\"|[^\\s=]+)";
+    private static final String VALUE = "(\\s*=\\s*(?<value>.*)|\\s+base64\\s+(?<base64>\\S+))";
     private static final int FLAGS = Pattern.CASE_INSENSITIVE | Pattern.DOTALL | Pattern.UNICODE_CHARACTER_CLASS;
 
     private static final Pattern IF_VALUE = Pattern.compile("if\\s+" + KEY + VALUE, FLAGS);
@@ -46,11 +52,15 @@ final class TransactionText {
             Pattern.compile("if\\s+" + KEY + "\\s+has\\s+version\\s+(?<version>\\d{1,18})", FLAGS);
     private static final Pattern SET = Pattern.compile("(for\\s+(?<ttl>\\S+)\\s+)?set\\s+" + KEY + VALUE, FLAGS);
     private static final Pattern DELETE = Pattern.compile("(delete|del)\\s+" + KEY, FLAGS);
+    private static final Pattern DELETE_PREFIX = Pattern.compile("(delete|del)\\s+prefix\\s+" + KEY, FLAGS);
     private static final Pattern GET = Pattern.compile("get\\s+" + KEY, FLAGS);
 
     /** Leading and trailing white space, including no-break spaces. */
     private static final Pattern BLANKS_AROUND =
             Pattern.compile("^%1$s+|(?<!%1$s)%1$s++\\z".formatted("[\\p{javaWhitespace}\\p{Z}]"));
+
+    /** A binary value is printed too, because the transaction may have been done. Its line has no {@code =} after the key. */
+    private static final KeyLines LINES = new KeyLines(true);
 
     private final Transaction transaction;
     /** The indexes of the steps that read a key. */
@@ -87,7 +97,7 @@ final class TransactionText {
                 throw new UsageException(
                         "line " + number + " is neither a condition nor a step: " + line,
                         "write it like: if x = 1, if x is absent, if x has version 17, set x = 2, for 10s set x = 2,"
-                                + " delete x, get x");
+                                + " delete x, delete prefix x/, get x");
             }
         } catch (InvalidCommand | IllegalArgumentException wrong) {
             throw new UsageException("line " + number + ": " + wrong.getMessage(), "correct the line");
@@ -99,11 +109,11 @@ final class TransactionText {
         Matcher version = IF_VERSION.matcher(line);
         Matcher value = IF_VALUE.matcher(line);
         if (absent.matches()) {
-            transaction.ifAbsent(absent.group("key"));
+            transaction.ifAbsent(key(absent));
         } else if (version.matches()) {
-            transaction.ifVersion(version.group("key"), Long.parseLong(version.group("version")));
+            transaction.ifVersion(key(version), Long.parseLong(version.group("version")));
         } else if (value.matches()) {
-            transaction.ifValue(value.group("key"), value(value));
+            transaction.ifBytes(key(value), value(value));
         } else {
             return false;
         }
@@ -113,15 +123,18 @@ final class TransactionText {
     private boolean addStep(String line) {
         Matcher set = SET.matcher(line);
         Matcher delete = DELETE.matcher(line);
+        Matcher prefix = DELETE_PREFIX.matcher(line);
         Matcher get = GET.matcher(line);
         if (set.matches() && set.group("ttl") != null) {
-            transaction.set(set.group("key"), value(set), Durations.parsePositive(set.group("ttl")));
+            transaction.setBytes(key(set), value(set), Durations.parsePositive(set.group("ttl")));
         } else if (set.matches()) {
-            transaction.set(set.group("key"), value(set));
+            transaction.setBytes(key(set), value(set));
         } else if (delete.matches()) {
-            transaction.delete(delete.group("key"));
+            transaction.delete(key(delete));
+        } else if (prefix.matches()) {
+            transaction.deletePrefix(key(prefix));
         } else if (get.matches()) {
-            transaction.get(get.group("key"));
+            transaction.get(key(get));
             reads.add(steps);
         } else {
             return false;
@@ -130,8 +143,29 @@ final class TransactionText {
         return true;
     }
 
-    private static String value(Matcher line) {
-        String text = line.group("value");
+    /** A key of one word without {@code =} keeps its quotes, because release 1.5 reads them as part of it. */
+    private static String key(Matcher line) {
+        String key = line.group("key");
+        try {
+            String inside = key.startsWith("\"") ? text(key) : key;
+            return Keys.isPlain(inside) || inside.isEmpty() ? key : inside;
+        } catch (IllegalArgumentException notQuoted) {
+            return key;
+        }
+    }
+
+    private static byte[] value(Matcher line) {
+        if (line.group("base64") != null) {
+            return Base64.getDecoder().decode(line.group("base64"));
+        }
+        String text = text(line.group("value"));
+        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new IllegalArgumentException("the value has half a surrogate pair, which is not a character");
+        }
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String text(String text) {
         if (text.startsWith("=")) {
             throw new IllegalArgumentException(
                     "the value '" + text + "' begins with =; write one = only, or the value in quotes");
@@ -166,8 +200,7 @@ final class TransactionText {
             if (!result.isDone() || shown.isEmpty()) {
                 context.print(result.isDone() ? "OK" : "NO");
             }
-            shown.forEach(key -> context.printLine(
-                    key.key() + key.value().map(value -> "=" + value).orElse("")));
+            shown.forEach(key -> context.printLine(LINES.line(key.key(), key.bytes())));
         }
         return result.isDone() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }
@@ -175,8 +208,7 @@ final class TransactionText {
     private static JsonObject json(TransactionResult result, List<KeyState> shown) {
         JsonArray keys = new JsonArray();
         for (KeyState key : shown) {
-            JsonObject one = Json.of("key", key.key());
-            key.value().ifPresent(value -> one.addProperty("value", value));
+            JsonObject one = key.bytes().isPresent() ? LINES.json(key.key(), key.bytes()) : Json.of("key", key.key());
             one.addProperty("version", key.version());
             keys.add(one);
         }

@@ -1,8 +1,11 @@
 package io.raftlite.client.cli;
 
+import com.google.gson.JsonObject;
 import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Watch;
+import io.raftlite.protocol.Content;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,6 +22,7 @@ final class WatchPrinter {
     private static final int MAX_VALUE_BYTES = (128 << 10) - 16;
 
     private final CommandContext context;
+    private final KeyLines lines;
     private final Function<KeyChange, Optional<String>> text;
     private final @Nullable Supplier<ChildProcess> program;
     private final String start;
@@ -34,10 +38,12 @@ final class WatchPrinter {
      */
     WatchPrinter(
             CommandContext context,
+            KeyLines lines,
             Function<KeyChange, Optional<String>> text,
             @Nullable Supplier<ChildProcess> program,
             String start) {
         this.context = context;
+        this.lines = lines;
         this.text = text;
         this.program = program;
         this.start = start;
@@ -56,8 +62,17 @@ final class WatchPrinter {
     }
 
     private void changed(KeyChange change) {
-        record Change(String key, @Nullable String value, long index, String position) {}
-        Change json = new Change(change.key(), change.value().orElse(null), change.index(), position());
+        try {
+            print(change);
+        } catch (RaftClientException notText) {
+            end.completeExceptionally(notText);
+        }
+    }
+
+    private void print(KeyChange change) {
+        JsonObject json = lines.json(change.key(), change.bytes());
+        json.addProperty("index", change.index());
+        json.addProperty("position", position());
         Optional<String> line = text.apply(change);
         if ((context.isJson() || line.isPresent()) && !end.isDone() && !context.print(json, line.orElse(""))) {
             end.complete(ExitCode.DONE);
@@ -86,10 +101,14 @@ final class WatchPrinter {
     /** Runs the {@code --exec} command and waits for it, so that changes are handled one at a time. */
     private void run(KeyChange change, ChildProcess command) {
         Map<String, String> variables = new HashMap<>();
-        variables.put("RAFT_KEY", change.key());
+        // No variable can have a NUL.
+        variables.put("RAFT_KEY", change.key().indexOf('\0') < 0 ? change.key() : KeyLines.key(change.key()));
         variables.put("RAFT_INDEX", String.valueOf(change.index()));
         variables.put("RAFT_POSITION", position());
-        change.value().ifPresent(value -> variables.put("RAFT_VALUE", environmentValue(change.key(), value)));
+        change.bytes().map(Content::of).ifPresent(value -> {
+            variables.put("RAFT_VALUE", environmentValue(change.key(), value.toString()));
+            variables.put("RAFT_ENCODING", value.isBinary() ? "base64" : "text");
+        });
         try {
             int exitCode = command.run(variables);
             if (exitCode != 0) {

@@ -58,7 +58,16 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
 
     /** Returns whether the program has more than one version, so that people need to see them. */
     public boolean areSeveral() {
-        return hasRisen() || latest() > inForce();
+        return hasRisen() || (latest() > inForce() && (!isStore() || doMembersDiffer()));
+    }
+
+    /** A store rises when a write needs it. Until then it can be rolled back, so nobody is advised to raise it. */
+    private boolean isStore() {
+        return reports.stream().anyMatch(report -> report.response().store().isPresent());
+    }
+
+    private boolean doMembersDiffer() {
+        return reports.stream().anyMatch(report -> versions(report).latest() < latest());
     }
 
     /** Returns the highest version that a member knows: 0 if it declares none, and empty if it has not responded. */
@@ -96,7 +105,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
                     "a timer waits for version " + ofTimer + ", and later timers wait behind it: " + inForce,
                     Advice.of("once every member knows that version, ", raise)));
         }
-        if (reports.stream().anyMatch(report -> versions(report).latest() < latest())) {
+        if (doMembersDiffer()) {
             String known = reports.stream()
                     .map(report -> report.name() + " "
                             + (versions(report).latest() == 0
@@ -109,7 +118,7 @@ public record GroupVersions(List<StatusReport> reports, boolean isComplete) {
                     latest() > inForce()
                             ? "finish the upgrade, or go back, one node at a time"
                             : "finish the upgrade"));
-        } else if (isComplete && latest() > inForce() && findings.isEmpty()) {
+        } else if (isComplete && latest() > inForce() && findings.isEmpty() && !isStore()) {
             findings.add(Findings.of(
                     false,
                     inForce + ", while every member knows version " + latest(),

@@ -177,10 +177,15 @@ public record NodeResponse(
         return Optional.of(new Problem(
                 Json.string(json, "code"),
                 isUnauthorized() ? detail.replaceFirst(";.*", "") : detail,
-                isUnauthorized() ? Advice.TOKEN : Advice.of(Json.string(json, "hint")),
+                isUnauthorized() ? Advice.TOKEN : hint(),
                 Json.string(json, "outcome"),
                 Json.isTrue(json, "retryable"),
                 Endpoint.member(Json.string(Json.object(json, "leader"), "url"))));
+    }
+
+    /** The node's hint for a binary value names a parameter, which users of this client do not send. */
+    private Advice hint() {
+        return Json.string(json, "code").equals("not-text") ? Advice.BYTES : Advice.of(Json.string(json, "hint"));
     }
 
     /** Returns where to look for the group, if the node does not have it. */

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class CachedKeys implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(CachedKeys.class);
 
-    private final ConcurrentSkipListMap<String, String> values = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, KeyChange> values = new ConcurrentSkipListMap<>();
     private final Consumer<KeyChange> listener;
     private final CompletableFuture<Void> initialKeysDelivered = new CompletableFuture<>();
     private final Watch watch;
@@ -70,7 +71,11 @@ public final class CachedKeys implements AutoCloseable {
     }
 
     private void changed(KeyChange change) {
-        change.value().ifPresentOrElse(value -> values.put(change.key(), value), () -> values.remove(change.key()));
+        if (change.isBinary() || change.value().isPresent()) {
+            values.put(change.key(), change);
+        } else {
+            values.remove(change.key());
+        }
         if (!bufferIfInitial(change)) {
             initialKeysDelivered.join();
             listener.accept(change);
@@ -105,14 +110,38 @@ public final class CachedKeys implements AutoCloseable {
         }
     }
 
-    /** Returns the value of a key; empty if it has none, or does not begin with the prefix. */
+    /**
+     * Returns the value of a key; empty if it has none, or does not begin with the prefix.
+     *
+     * @throws RaftClientException.Refused with the code {@code not-text} if it is binary
+     */
     public Optional<String> get(String key) {
-        return Optional.ofNullable(values.get(key));
+        return Optional.ofNullable(values.get(key)).flatMap(KeyChange::value);
     }
 
-    /** Returns a copy of all keys with their values, in order. */
+    /** Like {@link #get}, for any bytes. It returns a copy. */
+    public Optional<byte[]> getBytes(String key) {
+        return Optional.ofNullable(values.get(key)).flatMap(KeyChange::bytes);
+    }
+
+    /**
+     * Returns a copy of all keys with their values, in order.
+     *
+     * @throws RaftClientException.Refused with the code {@code not-text} if a value is binary
+     */
     public SortedMap<String, String> all() {
-        return Collections.unmodifiableSortedMap(new TreeMap<>(values));
+        return copy(KeyChange::value);
+    }
+
+    /** Like {@link #all}, for any bytes. */
+    public SortedMap<String, byte[]> allBytes() {
+        return copy(KeyChange::bytes);
+    }
+
+    private <T> SortedMap<String, T> copy(Function<KeyChange, Optional<T>> value) {
+        SortedMap<String, T> all = new TreeMap<>();
+        values.forEach((key, change) -> all.put(key, value.apply(change).orElseThrow()));
+        return Collections.unmodifiableSortedMap(all);
     }
 
     /** Returns the index in the log up to which every change is included. */

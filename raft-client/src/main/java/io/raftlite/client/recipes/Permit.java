@@ -110,7 +110,7 @@ public final class Permit implements AutoCloseable {
                 return permits == READERS || hasPermit(call, others, permits);
             }
             if (NUMBER.matcher(ahead).matches()) {
-                if (!entry.value().endsWith(SHARED)) {
+                if (entry.isBinary() || !entry.value().endsWith(SHARED)) {
                     return false;
                 }
                 others.add(ahead);
@@ -147,7 +147,7 @@ public final class Permit implements AutoCloseable {
                     throw call.stillHeld();
                 }
                 KeyChange change = event.orElseThrow(call::lost);
-                if (change.value().isPresent()) {
+                if (change.bytes().isPresent()) {
                     holders.add(change.key());
                 } else {
                     holders.remove(change.key());

@@ -18,6 +18,8 @@ public record Advice(String forProgram, String forShell) {
             of("give a token that the nodes know: ", new Advice("RaftClient.Builder.tokenFile()", "--token-file FILE"));
     public static final Advice TRUST = of(
             "give the CA certificate of the nodes: ", new Advice("RaftClient.Builder.authorities()", "--tls-ca FILE"));
+    public static final Advice BYTES =
+            of("read its bytes: ", new Advice("RaftClient.getBytes()", "raft-client get KEY --binary"));
 
     /** Joins texts, which are the same for both, and advice. */
     public static Advice of(Object... parts) {

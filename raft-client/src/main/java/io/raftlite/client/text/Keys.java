@@ -4,8 +4,8 @@ package io.raftlite.client.text;
 public final class Keys {
     private Keys() {}
 
-    /** Returns whether a text is one word without {@code =}. */
-    public static boolean isKey(String text) {
+    /** Returns whether a key is one word without {@code =}, as text commands and release 1.5 need it. */
+    public static boolean isPlain(String text) {
         return isWord(text) && text.indexOf('=') < 0;
     }
 

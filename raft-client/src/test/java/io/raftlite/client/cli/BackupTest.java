@@ -130,6 +130,14 @@ class BackupTest {
     }
 
     @Test
+    void verify_counts_the_keys_of_a_store_with_binary_values() throws IOException {
+        assertThat(cli.run("backup", "--verify", backup("id", "RLKV\2\0\0\0\0\0\0\0\3keys")))
+                .isZero();
+
+        assertThat(cli.out()).endsWith(", 3 keys\n");
+    }
+
+    @Test
     void verify_prints_index_time_and_keys_as_far_as_the_backup_has_them() throws IOException {
         String store = backup("id log=7 time=2026-03-01T12:00:00Z index=57", "RLKV\1\0\0\0\0\0\0\0\3keys");
 

@@ -83,7 +83,7 @@ public final class Gateway {
     }
 
     /** Waits for a leader, before work that would fail at once without one. */
-    CompletableFuture<ApiResponse> withLeader(Function<Status, CompletableFuture<ApiResponse>> work) {
+    public CompletableFuture<ApiResponse> withLeader(Function<Status, CompletableFuture<ApiResponse>> work) {
         if (node.report().isRefused()) {
             return completedFuture(noLeader());
         }

@@ -37,6 +37,9 @@ public record ApiResponse(
     /** The maximum age of a stale response, in milliseconds. */
     public static final String STALENESS = "X-Raft-Staleness";
 
+    /** What is left of a key's TTL, in milliseconds. */
+    public static final String TTL = "X-Raft-TTL";
+
     /** The approximate length of a JSON response. */
     public static final int TYPICAL_CHARACTERS = 128;
 
@@ -52,6 +55,10 @@ public record ApiResponse(
     /** A body that is read from files, so a slow reader costs no memory, and it needs no copy on the disk. */
     @FunctionalInterface
     public interface FileBacked extends Stream {}
+
+    /** A body that any client may ask for. All such bodies together leave half of the downloads to backups. */
+    @FunctionalInterface
+    public interface OfAnyClient extends Stream {}
 
     /** A body without an end. It takes over the connection, whose thread must not block, and needs no other thread. */
     public interface Endless extends Stream {

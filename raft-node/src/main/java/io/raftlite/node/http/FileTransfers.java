@@ -152,9 +152,9 @@ public final class FileTransfers {
 
     /** Sends a stream, on a thread of its own. The response begins with its first bytes, so an earlier failure is reported. */
     void send(HttpServerExchange exchange, ApiResponse response, ApiResponse.Stream stream) {
-        ByteBudget.Share slot = budgets.downloads().open();
+        ByteBudget.Share slot = budgets.downloads().open(stream instanceof ApiResponse.OfAnyClient ? "any" : "");
         if (!slot.take(1)) {
-            ResponseWriter.send(exchange, tooMany("backups"));
+            ResponseWriter.send(exchange, tooMany("backups, or " + MAX / 2 + " exports,"));
             return;
         }
         exchange.dispatch(THREADS, () -> {

@@ -41,6 +41,7 @@ public enum Problem {
     NO_SUCH_PATH(404, "The path does not exist", "see /openapi.json"),
     METHOD_NOT_ALLOWED(405, "The path does not support this method", "use a method in the header Allow"),
     NOT_A_NUMBER(409, "The value is not a number", "read it: raft-client get KEY", Outcome.APPLIED),
+    NOT_TEXT(409, "The value is not text", "ask for bytes: ?binary=true, or raft-client get KEY --binary"),
     CONFLICT(409, "Another operation is in progress", "see the members: raft-client members"),
     UNSAFE(
             409,

@@ -43,7 +43,8 @@ record QueryString(Map<Parameter, String> values, String pathAndQuery) {
             boolean isBoolean = declared.type() == Parameter.Type.BOOLEAN;
             String value = declared.read(parts.length > 1 ? ApiRequest.decode(parts[1]) : isBoolean ? "true" : "");
             String first = values.putIfAbsent(declared, value);
-            if (declared.changesWrite() && first != null && !first.equals(value)) {
+            // Only reads take a prefix, and they use the first one.
+            if (declared.changesWrite() && declared != Parameter.PREFIX && first != null && !first.equals(value)) {
                 throw new IllegalArgumentException("the parameter " + name + " has two values: give one");
             }
             return isBoolean ? name + "=" + value : pair;

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -7,19 +8,18 @@ import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 
 /** Writes and reads the fields of binary commands and results. A text is its length in 32 bits, then UTF-8. */
 final class BinaryFields {
     /** Writes the fields of one command or result. */
     @FunctionalInterface
-    interface Content {
+    interface Fields {
         void writeTo(DataOutputStream out) throws IOException;
     }
 
     private BinaryFields() {}
 
-    static ByteBuffer of(byte kind, Content content) {
+    static ByteBuffer of(byte kind, Fields content) {
         return of(out -> {
             out.writeInt(Load.MAGIC);
             out.writeByte(kind);
@@ -27,7 +27,7 @@ final class BinaryFields {
         });
     }
 
-    static ByteBuffer of(Content content) {
+    static ByteBuffer of(Fields content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             content.writeTo(new DataOutputStream(bytes));
@@ -38,18 +38,18 @@ final class BinaryFields {
     }
 
     static void writeText(String text, DataOutputStream out) throws IOException {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        writeContent(Content.of(text), out);
+    }
+
+    static void writeContent(Content value, DataOutputStream out) throws IOException {
+        byte[] bytes = value.bytes();
         out.writeInt(bytes.length);
         out.write(bytes);
     }
 
     /** @throws IllegalArgumentException if the bytes are not UTF-8 */
     static String readText(ByteBuffer in) {
-        int length = in.getInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new BufferUnderflowException();
-        }
-        int end = in.position() + length;
+        int end = readLength(in) + in.position();
         try {
             String text = Utf8.decode(in, in.position(), end);
             in.position(end);
@@ -57,6 +57,20 @@ final class BinaryFields {
         } catch (CharacterCodingException notText) {
             throw new IllegalArgumentException("a key or value is not text in UTF-8", notText);
         }
+    }
+
+    static Content readContent(ByteBuffer in) {
+        byte[] bytes = new byte[readLength(in)];
+        in.get(bytes);
+        return Content.of(bytes);
+    }
+
+    private static int readLength(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        return length;
     }
 
     /** @throws IllegalArgumentException if bytes remain */

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public interface ChangeListener {
      * @param index the index of the command, which may change several keys
      * @param value null if the key was removed
      */
-    void changed(long index, String key, @Nullable String value);
+    void changed(long index, String key, @Nullable Content value);
 
     /**
      * A key was set by a plain {@code SET k=v}, the most common command, whose bytes a listener can copy.
@@ -27,7 +28,7 @@ public interface ChangeListener {
      * @param equalsAt the position of the {@code =}; the value is the rest after it
      */
     default void set(long index, ByteBuffer command, int keyAt, int equalsAt) {
-        changed(index, text(command, keyAt, equalsAt), text(command, equalsAt + 1, command.limit()));
+        changed(index, text(command, keyAt, equalsAt), Content.of(text(command, equalsAt + 1, command.limit())));
     }
 
     private static String text(ByteBuffer command, int start, int end) {

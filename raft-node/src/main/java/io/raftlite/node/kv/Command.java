@@ -92,7 +92,7 @@ public final class Command {
         return equals;
     }
 
-    private static boolean isKey(String key) {
+    static boolean isKey(String key) {
         return !key.isEmpty() && key.indexOf('=') < 0 && skip(key, 0, false) == key.length();
     }
 

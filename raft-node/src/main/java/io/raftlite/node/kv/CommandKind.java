@@ -20,7 +20,9 @@ public enum CommandKind {
     /** See {@link Load#endBesideLeases}. */
     END_LOAD(20, 3, 2),
     /** See {@link StoreReplacement#announcement}. */
-    REPLACEMENT(21, 3, 0);
+    REPLACEMENT(21, 3, 0),
+    /** A transaction with binary values, any text as a key, or a delete by prefix. */
+    EXTENDED_TRANSACTION(22, 4, 1);
 
     /** The versions of the store. Release 1.5 has version 3. A new store does not rise by itself, so that it can be rolled back. */
     public static final Versions VERSIONS = new Versions(
@@ -48,7 +50,7 @@ public enum CommandKind {
         return hasKind(command) ? of(command).version : VERSIONS.existing();
     }
 
-    private int version() {
+    public int version() {
         return version;
     }
 
@@ -66,6 +68,11 @@ public enum CommandKind {
         return Load.isReserved(command)
                 && command.remaining() >= HEADER_BYTES
                 && command.get(command.position() + HEADER_BYTES - 1) >= FIRST;
+    }
+
+    /** Returns whether a command is a {@link StoreTransaction}; throws like {@link #of}. */
+    public static boolean isTransaction(ByteBuffer command) {
+        return hasKind(command) && (of(command) == TRANSACTION || of(command) == EXTENDED_TRANSACTION);
     }
 
     /**

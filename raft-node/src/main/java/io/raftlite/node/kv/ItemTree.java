@@ -26,6 +26,7 @@ final class ItemTree implements Iterable<byte[]> {
 
     private TreeNode root = new TreeNode(true, 0);
     private long size;
+    private long binaryItems;
     private long footprint;
     private long heapBytes;
 
@@ -47,7 +48,7 @@ final class ItemTree implements Iterable<byte[]> {
     TreeView view() {
         openViews.incrementAndGet();
         generation++;
-        return new TreeView(root, size, openViews::decrementAndGet);
+        return new TreeView(root, size, binaryItems > 0, openViews::decrementAndGet);
     }
 
     /** Returns the item with the key of {@code wanted}. */
@@ -66,15 +67,33 @@ final class ItemTree implements Iterable<byte[]> {
     }
 
     private static byte @Nullable [] before(TreeNode node, byte[] wanted) {
-        int found = node.search(wanted);
         // A bound may be below all keys of its child. Then the item is in the child before.
-        for (int slot = found >= 0 ? found - 1 : -found - 2; slot >= 0; slot--) {
+        for (int slot = node.ceiling(wanted) - 1; slot >= 0; slot--) {
             byte[] item = node.isLeaf() ? node.item(slot) : before(node.child(slot), wanted);
             if (item != null) {
                 return item;
             }
         }
         return null;
+    }
+
+    /** Returns the number of items from the key of {@code first} on, and before that of {@code end}. It reads no item between them. */
+    long countBetween(byte[] first, byte[] end) {
+        return KeyOrder.compare(first, end) < 0 ? countBetween(root, first, end) : 0;
+    }
+
+    /** A null stands for a limit beyond all keys of the node. */
+    private static long countBetween(TreeNode node, byte @Nullable [] first, byte @Nullable [] end) {
+        if (node.isLeaf()) {
+            return (end == null ? node.count() : node.ceiling(end)) - (first == null ? 0 : node.ceiling(first));
+        }
+        int from = first == null ? 0 : Math.max(0, node.floor(first));
+        int to = end == null ? node.count() - 1 : node.floor(end);
+        long count = 0;
+        for (int slot = from; slot <= to; slot++) {
+            count += countBetween(node.child(slot), slot == from ? first : null, slot == to ? end : null);
+        }
+        return count;
     }
 
     @Override
@@ -100,7 +119,7 @@ final class ItemTree implements Iterable<byte[]> {
             node = childWithFreeSlot(node, item);
         }
         int slot = node.search(item);
-        footprint += PackedItem.footprint(item);
+        addToSums(item, 1);
         if (slot < 0) {
             node.insert(-slot - 1, item, null);
             size++;
@@ -108,11 +127,16 @@ final class ItemTree implements Iterable<byte[]> {
             return;
         }
         byte[] old = node.item(slot);
-        footprint -= PackedItem.footprint(old);
+        addToSums(old, -1);
         if (openViews.get() > 0 || !PackedItem.overwrite(old, item)) {
             node.replace(slot, item);
             heapBytes += MemoryFootprint.ofArray(item) - MemoryFootprint.ofArray(old);
         }
+    }
+
+    private void addToSums(byte[] item, int sign) {
+        footprint += (long) sign * PackedItem.footprint(item);
+        binaryItems += PackedItem.isBinary(item) ? sign : 0;
     }
 
     private TreeNode childWithFreeSlot(TreeNode parent, byte[] item) {
@@ -150,7 +174,7 @@ final class ItemTree implements Iterable<byte[]> {
             root = root.child(0);
         }
         size--;
-        footprint -= PackedItem.footprint(old);
+        addToSums(old, -1);
         heapBytes -= MemoryFootprint.ofArray(old);
         return old;
     }

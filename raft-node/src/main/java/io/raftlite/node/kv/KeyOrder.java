@@ -2,6 +2,7 @@ package io.raftlite.node.kv;
 
 import static io.raftlite.node.kv.PackedItem.KEY_AT;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -22,6 +23,14 @@ final class KeyOrder {
         return common == oneLength || common == otherLength
                 ? oneLength - otherLength
                 : rank(one[KEY_AT + common]) - rank(other[KEY_AT + common]);
+    }
+
+    /** Returns a probe that follows all keys with a prefix, and precedes all later ones. UTF-8 never has its last byte twice in a row. */
+    static byte[] afterAllWith(String prefix) {
+        byte[] text = prefix.getBytes(StandardCharsets.UTF_8);
+        byte[] key = Arrays.copyOf(text, text.length + 2);
+        Arrays.fill(key, text.length, key.length, (byte) (FIRST_LATE + LATE_BYTES - 1));
+        return PackedItem.of(key, new byte[0], 0, 0);
     }
 
     /** Returns the length of the prefix that two keys have in common. */

@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreBackup.Header;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -14,15 +16,15 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated key-value store: a text for each key, with the index of the command that last changed it.
+ * The replicated key-value store: a value for each key, with the index of the command that last changed it.
  *
  * <p>Capturing a snapshot takes constant time: it shares the store's nodes until one of them changes.
  */
@@ -61,7 +63,7 @@ public final class KeyValueMachine implements StateMachine {
             Command.requirePlainSpaces(command);
         } else if (!CommandKind.hasKind(command) || CommandKind.of(command) == CommandKind.END_LOAD) {
             Load.validate(command);
-        } else if (CommandKind.of(command) == CommandKind.TRANSACTION) {
+        } else if (CommandKind.isTransaction(command)) {
             StoreTransaction.decode(command);
         } else if (CommandKind.of(command) != CommandKind.REPLACEMENT) {
             LeaseCommand.validate(command);
@@ -89,7 +91,7 @@ public final class KeyValueMachine implements StateMachine {
         CommandKind kind = CommandKind.of(command);
         level = Math.max(level, kind.stateLevel());
         return switch (kind) {
-            case TRANSACTION ->
+            case TRANSACTION, EXTENDED_TRANSACTION ->
                 TransactionExecutor.execute(StoreTransaction.decode(command), keys, index, timeMillis)
                         .encode();
             case OPEN_LEASE, RENEW_LEASES, END_LEASE ->
@@ -118,7 +120,7 @@ public final class KeyValueMachine implements StateMachine {
         }
         return switch (command.verb().get()) {
             case SET -> {
-                keys.put(index, command.argument(0), command.argument(1), 0);
+                keys.put(index, command.argument(0), Content.of(command.argument(1)), 0);
                 yield ok(index);
             }
             case GET -> get(command.argument(0));
@@ -164,7 +166,8 @@ public final class KeyValueMachine implements StateMachine {
             return isQuery ? ByteBuffer.allocate(0) : command;
         }
         return switch (CommandKind.of(command)) {
-            case TRANSACTION -> StoreTransaction.decode(command).identity();
+            case TRANSACTION, EXTENDED_TRANSACTION ->
+                StoreTransaction.decode(command).identity();
             case OPEN_LEASE -> {
                 ByteBuffer fields = LeaseCommand.fields(command);
                 fields.getLong();
@@ -179,7 +182,7 @@ public final class KeyValueMachine implements StateMachine {
         if (CommandKind.hasKind(command)) {
             CommandKind kind = CommandKind.of(command);
             return kind == CommandKind.OPEN_LEASE
-                    || (kind == CommandKind.TRANSACTION
+                    || (CommandKind.isTransaction(command)
                             && StoreTransaction.decode(command).mayGrow());
         }
         if (Load.isReserved(command)) {
@@ -194,12 +197,12 @@ public final class KeyValueMachine implements StateMachine {
      * It may run on any thread. Nothing releases the captured state, so all later writes allocate.
      */
     public ToLongFunction<String> sizes() {
-        return captureSizes()::bytes;
+        return capture(nowMillis)::bytes;
     }
 
-    /** Captures the store in constant time, to measure it on any thread. */
-    public PrefixSizes captureSizes() {
-        return keys.sizes();
+    /** Captures the store in constant time, at a log time. */
+    public StoreView capture(long timeMillis) {
+        return new StoreView(keys.capture(), timeMillis);
     }
 
     /** Returns the number of keys; only for the applier's thread, like the following methods. */
@@ -248,9 +251,13 @@ public final class KeyValueMachine implements StateMachine {
 
     private Reply get(String key) {
         Value value = keys.get(key);
-        return value == null
-                ? new Reply(Reply.Outcome.NOT_FOUND, "", 0)
-                : new Reply(Reply.Outcome.OK, value.text(), value.version());
+        return value == null ? new Reply(Reply.Outcome.NOT_FOUND, "", 0) : withText(Reply.Outcome.OK, "", value);
+    }
+
+    private static Reply withText(Reply.Outcome outcome, String before, Value value) {
+        return value.content().isBinary()
+                ? new Reply(Reply.Outcome.NOT_FOUND, "", value.version())
+                : new Reply(outcome, before.concat(value.content().text()), value.version());
     }
 
     private Reply delete(List<String> names, long index) {
@@ -260,29 +267,29 @@ public final class KeyValueMachine implements StateMachine {
 
     private Reply compareAndSet(List<String> arguments, long index) {
         Value value = keys.get(arguments.get(0));
-        if (value == null || !value.text().equals(arguments.get(1))) {
+        if (value == null || !value.content().equals(Content.of(arguments.get(1)))) {
             return refusal(Reply.Outcome.NOT_EQUAL, value);
         }
-        keys.change(index, arguments.get(0), arguments.get(2), value.lease());
+        keys.change(index, arguments.get(0), Content.of(arguments.get(2)), value.lease());
         return ok(index);
     }
 
     private static Reply refusal(Reply.Outcome outcome, @Nullable Value value) {
-        return value == null ? new Reply(outcome, "NO", 0) : new Reply(outcome, "NO " + value.text(), value.version());
+        return value == null ? new Reply(outcome, "NO", 0) : withText(outcome, "NO ", value);
     }
 
     /** Executes {@code INCR}. A missing key counts as 0. */
     private Reply increment(List<String> arguments, long index) {
         Value value = keys.get(arguments.get(0));
-        Long number =
-                value == null ? Long.valueOf(0) : Command.number(value.text()).orElse(null);
+        Content old = value == null ? Content.of("0") : value.content();
+        Long number = old.isBinary() ? null : Command.number(old.text()).orElse(null);
         long step = arguments.size() == 1 ? 1 : Command.number(arguments.get(1)).orElse(0L);
         if (number == null) {
             return refusal(Reply.Outcome.NOT_A_NUMBER, value);
         }
         try {
             String sum = String.valueOf(Math.addExact(number, step));
-            keys.change(index, arguments.get(0), sum, value == null ? 0 : value.lease());
+            keys.change(index, arguments.get(0), Content.of(sum), value == null ? 0 : value.lease());
             return new Reply(Reply.Outcome.OK, sum, index);
         } catch (ArithmeticException overflow) {
             return refusal(Reply.Outcome.NOT_A_NUMBER, value);
@@ -299,8 +306,9 @@ public final class KeyValueMachine implements StateMachine {
         return switch (query.get()) {
             case Query.GET ->
                 get(StandardCharsets.UTF_8.decode(query).toString()).encode();
-            case Query.LIST -> list(query, any -> true).encode();
-            case Query.LIST_OF_LEASES -> list(query, PackedItem::isOfLease).encode();
+            case Query.LIST -> list(query, Set.of()).encode();
+            case Query.LIST_OF_LEASES -> list(query, Set.of(Scan.Option.LEASED)).encode();
+            case Query.SCAN -> Scan.decode(query).execute(keys, timeMillis).encode();
             case Query.LOAD -> ok(load.id()).encode();
             case Query.WAITER -> waiter(query).encode();
             case Query.SAME_WAITERS -> sameWaiters(query).encode();
@@ -359,7 +367,7 @@ public final class KeyValueMachine implements StateMachine {
         if (!keys.isWaiter(key, prefix)) {
             return new Reply(Reply.Outcome.NOT_FOUND, "", 0);
         }
-        Iterator<byte[]> queue = keys.from(StoreTransaction.appendedKey(prefix, 0));
+        Iterator<byte[]> queue = keys.from(PackedItem.probe(StoreTransaction.appendedKey(prefix, 0)));
         long ahead = 0;
         while (ahead < Query.MAX_AHEAD) {
             byte[] item = queue.next();
@@ -378,10 +386,8 @@ public final class KeyValueMachine implements StateMachine {
         return switch (copy.get()) {
             case Query.GET ->
                 get(StandardCharsets.UTF_8.decode(copy).toString()).text().length();
-            case Query.LIST, Query.LIST_OF_LEASES ->
-                list(copy, any -> true).items().stream()
-                        .mapToLong(item -> item.key().length() + item.value().length())
-                        .sum();
+            case Query.LIST, Query.LIST_OF_LEASES -> scan(copy, Set.of()).length();
+            case Query.SCAN -> Scan.decode(copy).execute(keys, nowMillis).length();
             default -> 0;
         };
     }
@@ -407,7 +413,7 @@ public final class KeyValueMachine implements StateMachine {
         load = Load.State.none();
         level = 0;
         DataInputStream in = new DataInputStream(new BufferedInputStream(snapshot, StoreSnapshot.BUFFER_BYTES));
-        keys.readStore(in);
+        Header header = keys.readStore(in);
         load = new Load.State(in.readLong(), StoreFormat.read(in));
         int next = in.read();
         if (next > CommandKind.LATEST_STATE_LEVEL) {
@@ -415,7 +421,7 @@ public final class KeyValueMachine implements StateMachine {
         }
         if (next > 0) {
             level = next;
-            LeaseFormat.read(in, keys);
+            LeaseFormat.read(in, header, keys);
             next = in.read();
         }
         if (next >= 0) {
@@ -436,33 +442,22 @@ public final class KeyValueMachine implements StateMachine {
         StoreReplacement.apply(content, index, keys, accepted);
     }
 
-    private Listing list(ByteBuffer query, Predicate<byte[]> wanted) {
+    private Listing list(ByteBuffer query, Set<Scan.Option> options) {
+        Page page = scan(query, options);
+        List<Listing.Item> items = new ArrayList<>();
+        for (Page.Item item : page.items()) {
+            if (item.value().isBinary()) {
+                throw new IllegalArgumentException("the value of '" + item.key() + "' is not text");
+            }
+            items.add(new Listing.Item(item.key(), item.value().text(), item.version()));
+        }
+        return new Listing(items, page.more());
+    }
+
+    private Page scan(ByteBuffer query, Set<Scan.Option> options) {
         int limit = query.getInt();
         String prefix = BinaryFields.readText(query);
-        String after = StandardCharsets.UTF_8.decode(query).toString();
-
-        Iterator<byte[]> found = keys.from(after.compareTo(prefix) < 0 ? prefix : after);
-        List<Listing.Item> items = new ArrayList<>();
-        long bytes = 0;
-        while (found.hasNext()) {
-            byte[] item = found.next();
-            String key = PackedItem.key(item);
-            if (key.equals(after) && !after.isEmpty()) {
-                continue;
-            }
-            if (!key.startsWith(prefix)) {
-                break;
-            }
-            if (!wanted.test(item)) {
-                continue;
-            }
-            String text = PackedItem.text(item);
-            bytes += key.length() + text.length();
-            if (items.size() == limit || (bytes > MAX_LISTING_BYTES && !items.isEmpty())) {
-                return new Listing(items, true);
-            }
-            items.add(new Listing.Item(key, text, PackedItem.version(item)));
-        }
-        return new Listing(items, false);
+        return new Scan(prefix, StandardCharsets.UTF_8.decode(query).toString(), limit, options)
+                .execute(keys, nowMillis);
     }
 }

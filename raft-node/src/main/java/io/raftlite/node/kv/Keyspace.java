@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,13 +35,23 @@ final class Keyspace {
         return item == null ? 0 : PackedItem.version(item);
     }
 
+    boolean isBinary(String key) {
+        byte[] item = item(key);
+        return item != null && PackedItem.isBinary(item);
+    }
+
     private byte @Nullable [] item(String key) {
         return items.get(PackedItem.probe(key));
     }
 
-    /** Iterates over the {@linkplain PackedItem items} from the key {@code first} on; valid until the next change. */
-    Iterator<byte[]> from(String first) {
-        return items.from(PackedItem.probe(first));
+    /** Iterates over the {@linkplain PackedItem items} from the key of {@code first} on; valid until the next change. */
+    Iterator<byte[]> from(byte[] first) {
+        return items.from(first);
+    }
+
+    /** See {@link ItemTree#countBetween}. */
+    long count(byte[] first, byte[] end) {
+        return items.countBetween(first, end);
     }
 
     /**
@@ -121,12 +133,12 @@ final class Keyspace {
     }
 
     /** Sets a key, which then belongs to {@code lease}, or to none if that is 0. */
-    void put(long index, String key, String text, long lease) {
+    void put(long index, String key, Content value, long lease) {
         detach(PackedItem.probe(key));
         if (lease != 0) {
             leases.attach(lease, key);
         }
-        change(index, key, text, lease);
+        change(index, key, value, lease);
     }
 
     /** Executes a {@link Command#plainSetting}. */
@@ -146,9 +158,9 @@ final class Keyspace {
     }
 
     /** Changes the value of a key, which stays with its lease. */
-    void change(long index, String key, String text, long lease) {
-        items.put(PackedItem.of(key, new Value(text, index, lease)));
-        changes.changed(index, key, text);
+    void change(long index, String key, Content value, long lease) {
+        items.put(PackedItem.of(key, new Value(value, index, lease)));
+        changes.changed(index, key, value);
     }
 
     /** Removes a key, and returns whether it existed. */
@@ -160,6 +172,21 @@ final class Keyspace {
             changes.changed(index, key, null);
         }
         return existed;
+    }
+
+    /** Removes all keys with a prefix, and returns their number. */
+    long removeAll(long index, String prefix) {
+        byte[] first = PackedItem.probe(prefix);
+        long count = items.countBetween(first, KeyOrder.afterAllWith(prefix));
+        for (long left = count; left > 0; left--) {
+            byte[] item = items.from(first).next();
+            detach(item);
+            items.remove(item);
+            if (changes.wantsMore()) {
+                changes.changed(index, PackedItem.key(item), null);
+            }
+        }
+        return count;
     }
 
     /** Revokes a lease, removes its keys, and returns their number. */
@@ -249,7 +276,7 @@ final class Keyspace {
             } else if (now != null) {
                 byte[] same = old != null && KeyOrder.compare(old, now) == 0 ? old : null;
                 if (same == null || !PackedItem.haveSameValue(same, now)) {
-                    changes.changed(index, PackedItem.key(now), PackedItem.text(now));
+                    changes.changed(index, PackedItem.key(now), PackedItem.content(now));
                 }
                 old = same == null ? old : before.next();
                 now = after.next();
@@ -259,12 +286,13 @@ final class Keyspace {
         }
     }
 
-    PrefixSizes sizes() {
-        return new PrefixSizes(items.view());
+    /** The keys and leases at one moment, until they are closed. */
+    record Captured(TreeView items, long leasedKeys, TreeView leases) {
+        void close() {
+            items.close();
+            leases.close();
+        }
     }
-
-    /** The keys and leases at one moment, until both views are closed. */
-    record Captured(TreeView items, long leasedKeys, TreeView leases) {}
 
     /** Captures the keys and leases in constant time, because all commands wait meanwhile. */
     Captured capture() {
@@ -272,8 +300,10 @@ final class Keyspace {
     }
 
     /** Reads the keys without a lease from a snapshot. */
-    void readStore(DataInputStream in) throws IOException {
-        items = StoreFormat.read(in);
+    Header readStore(DataInputStream in) throws IOException {
+        StoreFormat.Reader reader = new StoreFormat.Reader(in);
+        items = reader.readAll();
+        return reader.header();
     }
 
     /** Adds a leased key from a snapshot, without reporting a change. */

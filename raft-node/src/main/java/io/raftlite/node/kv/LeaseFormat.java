@@ -1,20 +1,14 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreBackup;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The format of leases and their keys in snapshots. It follows the store in {@link StoreFormat}, where a restore of a
- * backup ends: it has no key of a lease.
- *
- * <pre>
- *   u32  number of leases; for each: u64 id, u64 time to live, u64 log time of its end
- *   u64  number of keys; for each: text key, text value, u64 version, u64 lease
- * </pre>
- */
+/** Writes and reads the leases and their keys at the end of a snapshot, which a restore leaves out; {@link StoreBackup} has the format. */
 final class LeaseFormat {
     private LeaseFormat() {}
 
@@ -40,18 +34,18 @@ final class LeaseFormat {
         }
     }
 
-    static void read(DataInputStream in, Keyspace keys) throws IOException {
+    static void read(DataInputStream in, Header header, Keyspace keys) throws IOException {
         for (int left = in.readInt(); left > 0; left--) {
             keys.leases().put(new Leases.Lease(in.readLong(), in.readLong(), in.readLong()));
         }
         for (long left = in.readLong(); left > 0; left--) {
-            byte[] item = StoreFormat.readItem(in);
+            byte[] item = StoreFormat.readItem(in, header);
             String key = PackedItem.key(item);
             long lease = in.readLong();
             if (!keys.leases().has(lease)) {
                 throw new IOException("the key '" + key + "' belongs to a lease that does not exist");
             }
-            keys.restore(key, new Value(PackedItem.text(item), PackedItem.version(item), lease));
+            keys.restore(key, new Value(PackedItem.content(item), PackedItem.version(item), lease));
         }
     }
 }

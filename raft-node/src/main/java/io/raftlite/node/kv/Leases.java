@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.ExportWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +29,15 @@ final class Leases {
     /** @param endMillis when the lease expires if it is not renewed */
     record Lease(long id, long ttlMillis, long endMillis) {
         static Lease of(byte[] item) {
-            ByteBuffer fields = PackedItem.content(item);
+            ByteBuffer fields = PackedItem.keyAndValue(item);
             return new Lease(fields.getLong(), fields.getLong(), fields.getLong());
+        }
+
+        /** Describes a key with what is left of its lease, if it has one. A key may outlast its end until the next command. */
+        static ExportWriter.Item describe(byte[] item, Content value, @Nullable Lease lease, long nowMillis) {
+            OptionalLong leftMillis =
+                    lease == null ? OptionalLong.empty() : OptionalLong.of(Math.max(0, lease.endMillis - nowMillis));
+            return new ExportWriter.Item(PackedItem.key(item), value, leftMillis, PackedItem.isOfLease(item));
         }
 
         /** Returns an item with the id as its key, because an {@link ItemTree} can be captured in constant time. */
@@ -78,12 +88,13 @@ final class Leases {
         noteNextEnd();
     }
 
-    private @Nullable Lease get(long id) {
+    @Nullable
+    Lease get(long id) {
         byte[] item = present.get(probe(id));
         return item == null ? null : Lease.of(item);
     }
 
-    private static byte[] probe(long id) {
+    static byte[] probe(long id) {
         return new Lease(id, 0, 0).packed();
     }
 

@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreBackup;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -62,7 +64,7 @@ public final class Load {
     public static ByteBuffer batch(long id, Batch batch) {
         return BinaryFields.of(BATCH, out -> {
             out.writeLong(id);
-            StoreFormat.write(batch.values, batch.count(), out);
+            StoreFormat.write(batch.values, new Header(batch.count(), false), out);
         });
     }
 
@@ -122,12 +124,14 @@ public final class Load {
     /** Reads a store key by key. */
     public static final class Reader {
         private final DataInputStream in;
+        private final Header header;
         private byte @Nullable [] read;
         private long left;
 
-        private Reader(DataInputStream in, long count) {
+        private Reader(DataInputStream in, Header header) {
             this.in = in;
-            this.left = count;
+            this.header = header;
+            this.left = header.keys();
         }
 
         /**
@@ -137,7 +141,7 @@ public final class Load {
         public Batch next(long maxBytes) throws IOException {
             ItemTree values = new ItemTree();
             for (long bytes = 0; left > 0 && bytes < maxBytes; left--) {
-                byte[] item = read == null ? StoreFormat.readItem(in) : read;
+                byte[] item = read == null ? StoreFormat.readItem(in, header) : read;
                 read = null;
                 long size = StoreFormat.sizeBytes(item);
                 if (bytes > 0 && size >= maxBytes) {
@@ -154,7 +158,15 @@ public final class Load {
     /** Starts to read the result of {@link KeyValueMachine#snapshot}. */
     public static Reader reader(InputStream content) throws IOException {
         DataInputStream in = new DataInputStream(content);
-        return new Reader(in, StoreFormat.readHeader(in));
+        return new Reader(in, requireText(StoreBackup.readHeader(in)));
+    }
+
+    /** These commands need no version, so they must not bring what only version 4 has. */
+    private static Header requireText(Header header) throws IOException {
+        if (header.hasBinary()) {
+            throw new IOException("a load cannot restore binary values; restore the backup through a node");
+        }
+        return header;
     }
 
     /** The current load: its id, and its keys so far. */
@@ -242,7 +254,9 @@ public final class Load {
         batch.get(bytes);
         ByteArrayInputStream content = new ByteArrayInputStream(bytes);
         try {
-            ItemTree values = new StoreFormat.Reader(new DataInputStream(content), index).readAll();
+            StoreFormat.Reader reader = new StoreFormat.Reader(new DataInputStream(content), index);
+            requireText(reader.header());
+            ItemTree values = reader.readAll();
             if (content.available() > 0) {
                 throw new IOException("there are more bytes after the end of the store");
             }

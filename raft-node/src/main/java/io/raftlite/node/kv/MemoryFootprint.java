@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
+
 /**
  * Estimates memory, for a 64-bit JVM with a heap below 32 GiB.
  *
@@ -30,6 +32,10 @@ final class MemoryFootprint {
     /** Returns the footprint of a string's characters: two bytes each, unless all are in Latin-1. */
     static long of(String text) {
         return inRegions(isWide(text) ? 2L * text.length() : text.length());
+    }
+
+    static long of(Content value) {
+        return value.isBinary() ? inRegions(value.length()) : of(value.text());
     }
 
     /** Returns the footprint of a key and a value in ASCII. */

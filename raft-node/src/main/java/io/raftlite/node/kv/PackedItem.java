@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.util.Arrays;
  *   u64  version
  *   u32  the {@link MemoryFootprint} of key and value
  *   u32  length of the value
- *   u32  length of the key; the highest bit is set if the key has a lease
- *        the key and the value, in UTF-8
+ *   u32  length of the key; the highest bit is set if the key has a lease, and the next one if the value is binary
+ *        the key in UTF-8, and the value
  *   u64  the lease, if there is one
  *        unused bytes, if a shorter item has overwritten this one
  * </pre>
@@ -29,7 +30,8 @@ final class PackedItem {
     private static final int FOOTPRINT_AT = 8;
     private static final int VALUE_LENGTH_AT = 12;
     private static final int KEY_LENGTH_AT = 16;
-    private static final int HAS_LEASE = Integer.MIN_VALUE;
+    private static final int HAS_LEASE = 1 << 31;
+    private static final int IS_BINARY = 1 << 30;
 
     /** An array is reused if at most this part of it stays unused. More would save allocations, but take heap for good. */
     private static final int UNUSED_PART = 8;
@@ -39,12 +41,11 @@ final class PackedItem {
     private PackedItem() {}
 
     static byte[] of(String key, Value value) {
-        byte[] item = of(
-                key.getBytes(StandardCharsets.UTF_8),
-                value.text().getBytes(StandardCharsets.UTF_8),
-                value.version(),
-                value.lease());
-        return withFootprint(item, MemoryFootprint.ofKey(key) + MemoryFootprint.of(value.text()));
+        byte[] item = of(key.getBytes(StandardCharsets.UTF_8), value.content().bytes(), value.version(), value.lease());
+        if (value.content().isBinary()) {
+            putInt(item, KEY_LENGTH_AT, getInt(item, KEY_LENGTH_AT) | IS_BINARY);
+        }
+        return withFootprint(item, MemoryFootprint.ofKey(key) + MemoryFootprint.of(value.content()));
     }
 
     /** Packs any bytes; the item has no footprint. */
@@ -73,15 +74,21 @@ final class PackedItem {
         return withFootprint(item, MemoryFootprint.ofAscii(keyLength, 0) + MemoryFootprint.of(text));
     }
 
-    /** Reads the value and the version that follow a key in {@link StoreFormat}. Invalid UTF-8 becomes U+FFFD, as in every release. */
-    static byte[] read(byte[] key, int valueLength, DataInputStream in) throws IOException {
+    /**
+     * Reads the value and the version that follow a key in {@link StoreFormat}.
+     *
+     * @param mayBeBinary if false, invalid UTF-8 becomes U+FFFD, as in every release
+     */
+    static byte[] read(byte[] key, int valueLength, boolean mayBeBinary, DataInputStream in) throws IOException {
         byte[] item = allocate(key.length, valueLength, 0, 0);
         System.arraycopy(key, 0, item, KEY_AT, key.length);
         in.readFully(item, KEY_AT + key.length, valueLength);
         setVersion(item, in.readLong());
-        return isAscii(item)
-                ? withFootprint(item, MemoryFootprint.ofAscii(key.length, valueLength))
-                : of(key(item), value(item));
+        if (isAscii(item)) {
+            return withFootprint(item, MemoryFootprint.ofAscii(key.length, valueLength));
+        }
+        Content value = mayBeBinary ? Content.of(item, valueAt(item), valueLength) : Content.of(text(item));
+        return of(key(item), new Value(value, version(item), 0));
     }
 
     /** Writes key, value and version in {@link StoreFormat}. */
@@ -136,7 +143,7 @@ final class PackedItem {
     }
 
     static int keyLength(byte[] item) {
-        return getInt(item, KEY_LENGTH_AT) & ~HAS_LEASE;
+        return getInt(item, KEY_LENGTH_AT) & ~(HAS_LEASE | IS_BINARY);
     }
 
     private static int valueAt(byte[] item) {
@@ -151,17 +158,25 @@ final class PackedItem {
         return new String(item, KEY_AT, keyLength(item), StandardCharsets.UTF_8);
     }
 
-    static String text(byte[] item) {
+    private static String text(byte[] item) {
         return new String(item, valueAt(item), valueLength(item), StandardCharsets.UTF_8);
     }
 
     /** Returns the bytes of the key, followed by those of the value. */
-    static ByteBuffer content(byte[] item) {
+    static ByteBuffer keyAndValue(byte[] item) {
         return ByteBuffer.wrap(Arrays.copyOfRange(item, KEY_AT, valueAt(item) + valueLength(item)));
     }
 
     static Value value(byte[] item) {
-        return new Value(text(item), version(item), lease(item));
+        return new Value(content(item), version(item), lease(item));
+    }
+
+    static Content content(byte[] item) {
+        return isBinary(item) ? Content.of(item, valueAt(item), valueLength(item)) : Content.of(text(item));
+    }
+
+    static boolean isBinary(byte[] item) {
+        return (getInt(item, KEY_LENGTH_AT) & IS_BINARY) != 0;
     }
 
     static long version(byte[] item) {

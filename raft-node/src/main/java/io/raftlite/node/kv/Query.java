@@ -16,6 +16,7 @@ public final class Query {
     static final byte LEASES = 8;
     static final byte UNUSED_LEASES = 9;
     static final byte SAME_WAITERS = 10;
+    static final byte SCAN = 11;
     private static final byte SIZES = 7;
 
     /** The maximum number of waiters that {@link #place} counts. */

@@ -15,7 +15,7 @@ public record Reply(Outcome outcome, String text, long version) {
     public enum Outcome {
         /** It was applied, or the value was found. */
         OK('o'),
-        /** The key has no value. */
+        /** The key has no value. If the reply has a version, the key has a binary value, which is no text. */
         NOT_FOUND('f'),
         /** The key has another value than expected; nothing has changed. */
         NOT_EQUAL('e'),

@@ -1,35 +1,20 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreBackup;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The format of a store in snapshots and backups. All numbers are big-endian:
- *
- * <pre>
- *   4 bytes  "RLKV"
- *   u8       format, 1
- *   u64      number of keys; for each, in their order:
- *            u32 length of the key, the key in UTF-8, u32 length of the value, the value in UTF-8, u64 version
- * </pre>
- */
+/** Writes and reads a list of keys in snapshots and backups; {@link StoreBackup} has the format. */
 final class StoreFormat {
-    private static final int MAGIC = 0x524C4B56;
-    private static final int FORMAT = 1;
-    private static final int MAX_TEXT_BYTES = 16 << 20;
-
     private StoreFormat() {}
 
-    /**
-     * Writes the items that belong to no lease.
-     *
-     * @param count the number of those items
-     */
-    static void write(Iterable<byte[]> items, long count, DataOutputStream out) throws IOException {
-        writeHeader(count, out);
+    /** Writes the items that belong to no lease, whose number is in the header. */
+    static void write(Iterable<byte[]> items, Header header, DataOutputStream out) throws IOException {
+        writeHeader(header, out);
         for (byte[] item : items) {
             if (PackedItem.lease(item) == 0) {
                 PackedItem.write(item, out);
@@ -37,45 +22,21 @@ final class StoreFormat {
         }
     }
 
-    static void writeHeader(long keys, DataOutputStream out) throws IOException {
-        out.writeInt(MAGIC);
-        out.writeByte(FORMAT);
-        out.writeLong(keys);
+    /** Only a store of version 4 has binary values, so release 1.5 reads all others. */
+    static void writeHeader(Header header, DataOutputStream out) throws IOException {
+        out.writeInt(StoreBackup.MAGIC);
+        out.writeByte(header.hasBinary() ? StoreBackup.BINARY_FORMAT : StoreBackup.TEXT_FORMAT);
+        out.writeLong(header.keys());
     }
 
-    /** Reads the header, and returns the number of keys. */
-    static long readHeader(DataInputStream in) throws IOException {
-        if (in.readInt() != MAGIC) {
-            throw new IOException("this is not the state of a key-value store");
-        }
-        int format = in.readUnsignedByte();
-        if (format != FORMAT) {
-            throw new IOException("the store has the format " + format + ", this program supports only " + FORMAT
-                    + ": it was written by a newer version");
-        }
-        long count = in.readLong();
-        if (count < 0) {
-            throw new IOException("the store has an invalid number of keys: " + count);
-        }
-        return count;
-    }
-
-    static byte[] readItem(DataInputStream in) throws IOException {
+    static byte[] readItem(DataInputStream in, Header header) throws IOException {
         try {
-            byte[] key = new byte[readLength(in)];
+            byte[] key = new byte[StoreBackup.readLength(in)];
             in.readFully(key);
-            return PackedItem.read(key, readLength(in), in);
+            return PackedItem.read(key, StoreBackup.readLength(in), header.hasBinary(), in);
         } catch (EOFException cut) {
             throw new EOFException("the store is incomplete");
         }
-    }
-
-    private static int readLength(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > MAX_TEXT_BYTES) {
-            throw new IOException("a text in the store has an invalid length: " + length);
-        }
-        return length;
     }
 
     /** Returns the size of an item in this format. */
@@ -90,7 +51,7 @@ final class StoreFormat {
     /** Reads the items of a store one by one, and checks their order. */
     static final class Reader {
         private final DataInputStream in;
-        private final long count;
+        private final Header header;
         private final long version;
         private long taken;
         private byte @Nullable [] last;
@@ -103,19 +64,19 @@ final class StoreFormat {
         Reader(DataInputStream in, long version) throws IOException {
             this.in = in;
             this.version = version;
-            this.count = readHeader(in);
+            this.header = StoreBackup.readHeader(in);
         }
 
-        long count() {
-            return count;
+        Header header() {
+            return header;
         }
 
         /** Returns null after the last item. */
         byte @Nullable [] next() throws IOException {
-            if (taken == count) {
+            if (taken == header.keys()) {
                 return null;
             }
-            byte[] item = readItem(in);
+            byte[] item = readItem(in, header);
             if (last != null && KeyOrder.compare(last, item) >= 0) {
                 throw new IOException("the keys of the store are not in order, or one is there twice");
             }

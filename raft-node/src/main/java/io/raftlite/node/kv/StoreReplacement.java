@@ -1,5 +1,7 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreBackup;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -43,7 +45,7 @@ public final class StoreReplacement {
     }
 
     /** The number of keys in a backup, and the memory that they take. */
-    public record Size(long keys, long footprint, long heapBytes) {
+    public record Size(long keys, long footprint, long heapBytes, boolean hasBinary) {
         /** Returns the memory as {@link KeyValueMachine#heldBytes} counts it. */
         public long bytes() {
             return Math.max(footprint, heapBytes);
@@ -81,13 +83,13 @@ public final class StoreReplacement {
     public static void writeSnapshot(InputStream backup, OutputStream out) throws IOException {
         DataInputStream in = new DataInputStream(backup);
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(out));
-        long count = StoreFormat.readHeader(in);
-        StoreFormat.writeHeader(count, data);
-        for (long i = 0; i < count; i++) {
-            PackedItem.write(StoreFormat.readItem(in), data);
+        Header header = StoreBackup.readHeader(in);
+        StoreFormat.writeHeader(header, data);
+        for (long i = 0; i < header.keys(); i++) {
+            PackedItem.write(StoreFormat.readItem(in, header), data);
         }
         data.writeLong(Load.State.none().id());
-        StoreFormat.writeHeader(0, data);
+        StoreFormat.writeHeader(new Header(0, false), data);
         data.flush();
     }
 
@@ -100,7 +102,8 @@ public final class StoreReplacement {
             footprint += PackedItem.footprint(item) - keys.footprintIfLeased(item);
             heapBytes += MemoryFootprint.ofArray(item) + ItemTree.SLOT_BYTES;
         }
-        return new Size(items.count(), footprint, heapBytes);
+        return new Size(
+                items.header().keys(), footprint, heapBytes, items.header().hasBinary());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.StoreBackup.Header;
 import io.raftlite.replica.Snapshot;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
@@ -44,9 +45,12 @@ final class StoreSnapshot implements Snapshot {
     }
 
     private void write(DataOutputStream data) throws IOException {
-        StoreFormat.write(keys.items(), keys.items().size() - keys.leasedKeys(), data);
+        StoreFormat.write(
+                keys.items(),
+                new Header(keys.items().size() - keys.leasedKeys(), keys.items().hasBinary()),
+                data);
         data.writeLong(loadId);
-        StoreFormat.write(loaded, loaded.size(), data);
+        StoreFormat.write(loaded, new Header(loaded.size(), false), data);
         if (level > 0) {
             data.writeByte(level);
             LeaseFormat.write(keys, data);
@@ -63,8 +67,7 @@ final class StoreSnapshot implements Snapshot {
 
     private void leave() {
         if (users.decrementAndGet() == 0) {
-            keys.items().close();
-            keys.leases().close();
+            keys.close();
             loaded.close();
         }
     }

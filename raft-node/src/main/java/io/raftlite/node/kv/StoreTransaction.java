@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -23,6 +24,8 @@ import okio.ByteString;
  *   u16  number of conditions; for each: text key, u8 test, then text value, or u16 n and n versions of 64 bits
  *   u16  number of steps; for each: u8 action, text key; to set or append also text value, u64 lease, u64 time to live
  * </pre>
+ *
+ * <p>It is of the kind {@link CommandKind#EXTENDED_TRANSACTION} only if it {@linkplain #isExtended needs that}.
  */
 public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     /** The maximum number of conditions and steps together. */
@@ -61,7 +64,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     }
 
     /** A condition for one key; {@code value} or {@code versions} matter, depending on the test. */
-    public record Condition(String key, Test test, String value, List<Long> versions) {
+    public record Condition(String key, Test test, Content value, List<Long> versions) {
         public Condition {
             versions = List.copyOf(versions);
         }
@@ -72,7 +75,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
          * @param found its value, if it has one
          * @param version its version, 0 without a value
          */
-        public boolean holds(Optional<String> found, long version) {
+        public boolean holds(Optional<Content> found, long version) {
             return switch (test) {
                 case VALUE -> found.filter(value::equals).isPresent();
                 case DIGEST ->
@@ -89,18 +92,22 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                     : this;
         }
 
-        private static String digest(String text) {
-            return ByteString.encodeUtf8(text).sha256().hex();
+        private static Content digest(Content value) {
+            return Content.of(ByteString.of(value.bytes()).sha256().hex());
         }
 
         /** The key has this value. */
         public static Condition ofValue(String key, String value) {
+            return ofValue(key, Content.of(value));
+        }
+
+        public static Condition ofValue(String key, Content value) {
             return new Condition(key, Test.VALUE, value, List.of());
         }
 
         /** The key was last changed by the command with this index; with 0, it has no value. */
         public static Condition ofVersion(String key, long version) {
-            return new Condition(key, Test.VERSION, "", List.of(version));
+            return new Condition(key, Test.VERSION, Content.EMPTY, List.of(version));
         }
     }
 
@@ -108,14 +115,23 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     public enum Action {
         SET('s'),
         DELETE('d'),
+        /** Reads a text. If the value is binary, the transaction changes nothing. */
         GET('g'),
         /** Sets a new key, whose name is the given prefix and the index of the command. */
-        APPEND('a');
+        APPEND('a'),
+        /** Reads any value. */
+        GET_BYTES('b'),
+        /** Removes all keys that begin with the given one, which may be empty. */
+        DELETE_PREFIX('p');
 
         private final char code;
 
         Action(char code) {
             this.code = code;
+        }
+
+        public boolean isRead() {
+            return this == GET || this == GET_BYTES;
         }
     }
 
@@ -125,31 +141,50 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
      * @param lease the lease to which the key belongs; 0 for none
      * @param ttlMillis the TTL of the key; 0 for none
      */
-    public record Step(Action action, String key, String value, long lease, long ttlMillis) {
+    public record Step(Action action, String key, Content value, long lease, long ttlMillis) {
+        public Step(Action action, String key, String value, long lease, long ttlMillis) {
+            this(action, key, Content.of(value), lease, ttlMillis);
+        }
+
+        /** Creates a step without a value. */
+        public static Step of(Action action, String key) {
+            return new Step(action, key, Content.EMPTY, 0, 0);
+        }
+
         /** Sets a key that does not expire. */
         public static Step set(String key, String value) {
             return new Step(Action.SET, key, value, 0, 0);
         }
 
         public static Step delete(String key) {
-            return new Step(Action.DELETE, key, "", 0, 0);
+            return of(Action.DELETE, key);
         }
 
         public static Step get(String key) {
-            return new Step(Action.GET, key, "", 0, 0);
+            return of(Action.GET, key);
         }
 
         private boolean hasValue() {
             return action == Action.SET || action == Action.APPEND;
         }
 
-        /** Returns the command that does the same without conditions. Only setting and removing a key have one. */
+        private boolean isExtended() {
+            return action == Action.GET_BYTES
+                    || action == Action.DELETE_PREFIX
+                    || value.isBinary()
+                    || !Command.isKey(key);
+        }
+
+        /** Returns the command that does the same without conditions. That is a text command, if there is one. */
         public ByteBuffer command() {
-            return switch (action) {
-                case SET -> Command.set(key, value).encoded();
-                case DELETE -> Command.parse("DEL " + key).encoded();
-                case GET, APPEND -> throw new IllegalStateException("no command does the same as " + this);
-            };
+            if (!isText()) {
+                return new StoreTransaction(List.of(), List.of(this)).encoded();
+            }
+            return (action == Action.SET ? Command.set(key, value.text()) : Command.parse("DEL " + key)).encoded();
+        }
+
+        private boolean isText() {
+            return (action == Action.SET || action == Action.DELETE) && lease == 0 && ttlMillis == 0 && !isExtended();
         }
     }
 
@@ -173,9 +208,26 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                 && key.chars().skip(prefix.length()).allMatch(letter -> letter >= '0' && letter <= '9');
     }
 
+    /** Returns whether the transaction has anything that release 1.5 lacks, so that the store needs version 4. */
+    public boolean isExtended() {
+        return steps.stream().anyMatch(Step::isExtended)
+                || conditions.stream()
+                        .anyMatch(condition -> condition.value.isBinary() || !Command.isKey(condition.key));
+    }
+
+    /** Returns this transaction with reads that take binary values too. */
+    public StoreTransaction readingBytes() {
+        return new StoreTransaction(
+                conditions,
+                steps.stream()
+                        .map(step -> step.action == Action.GET ? Step.of(Action.GET_BYTES, step.key) : step)
+                        .toList());
+    }
+
     /** Returns the bytes for the log. */
     public ByteBuffer encoded() {
-        return BinaryFields.of(CommandKind.TRANSACTION.code(), out -> {
+        CommandKind kind = isExtended() ? CommandKind.EXTENDED_TRANSACTION : CommandKind.TRANSACTION;
+        return BinaryFields.of(kind.code(), out -> {
             out.writeShort(conditions.size());
             for (Condition condition : conditions) {
                 write(condition, out);
@@ -191,7 +243,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         BinaryFields.writeText(condition.key, out);
         out.writeByte(condition.test.code);
         if (condition.test.hasValue()) {
-            BinaryFields.writeText(condition.value, out);
+            BinaryFields.writeContent(condition.value, out);
             return;
         }
         out.writeShort(condition.versions.size());
@@ -204,7 +256,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         out.writeByte(step.action.code);
         BinaryFields.writeText(step.key, out);
         if (step.hasValue()) {
-            BinaryFields.writeText(step.value, out);
+            BinaryFields.writeContent(step.value, out);
             out.writeLong(step.lease);
             out.writeLong(step.ttlMillis);
         }
@@ -230,6 +282,10 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
             BinaryFields.requireEnd(in);
             StoreTransaction transaction = new StoreTransaction(conditions, steps);
             transaction.requireValid();
+            if (CommandKind.of(command) == CommandKind.TRANSACTION && transaction.isExtended()) {
+                throw new IllegalArgumentException(
+                        "the transaction has a key, value or step that its kind does not allow");
+            }
             return transaction;
         } catch (BufferUnderflowException damaged) {
             throw new IllegalArgumentException("the transaction is damaged", damaged);
@@ -248,21 +304,21 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         String key = BinaryFields.readText(in);
         Test test = of(in.get(), TESTS, known -> known.code);
         if (test.hasValue()) {
-            return new Condition(key, test, BinaryFields.readText(in), List.of());
+            return new Condition(key, test, BinaryFields.readContent(in), List.of());
         }
         List<Long> versions = new ArrayList<>();
         for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
             versions.add(in.getLong());
         }
-        return new Condition(key, test, "", versions);
+        return new Condition(key, test, Content.EMPTY, versions);
     }
 
     private static Step readStep(ByteBuffer in) {
         Action action = of(in.get(), ACTIONS, known -> known.code);
         String key = BinaryFields.readText(in);
         return action == Action.SET || action == Action.APPEND
-                ? new Step(action, key, BinaryFields.readText(in), in.getLong(), in.getLong())
-                : new Step(action, key, "", 0, 0);
+                ? new Step(action, key, BinaryFields.readContent(in), in.getLong(), in.getLong())
+                : Step.of(action, key);
     }
 
     /** Returns the constant with this code. */
@@ -284,10 +340,12 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         if (conditions.size() + steps.size() > MAX_PARTS) {
             throw new IllegalArgumentException(TOO_MANY);
         }
-        conditions.forEach(condition -> Command.requireKey(condition.key));
+        conditions.forEach(condition -> requireKey(condition.key));
         Set<String> appended = new HashSet<>();
         for (Step step : steps) {
-            Command.requireKey(step.key);
+            if (step.action != Action.DELETE_PREFIX) {
+                requireKey(step.key);
+            }
             if (step.action == Action.APPEND && !appended.add(step.key)) {
                 throw new IllegalArgumentException(
                         "a transaction can append one key to '" + step.key + "', because its index is the name");
@@ -305,6 +363,18 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         }
     }
 
+    /**
+     * Validates a key, and returns it.
+     *
+     * @throws IllegalArgumentException if it is empty
+     */
+    public static String requireKey(String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a key cannot be empty");
+        }
+        return key;
+    }
+
     /** Returns what is the same in each retry: the transaction without lease ids, or the equivalent plain command. */
     ByteBuffer identity() {
         if (steps.size() == 1 && isPlain(steps.get(0))) {
@@ -317,10 +387,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
     }
 
     private boolean isPlain(Step only) {
-        return (only.action == Action.SET || only.action == Action.DELETE)
-                && only.lease == 0
-                && only.ttlMillis == 0
-                && conditions.stream().allMatch(condition -> condition.key.equals(only.key));
+        return only.isText() && conditions.stream().allMatch(condition -> condition.key.equals(only.key));
     }
 
     /** Returns whether the transaction may increase the memory of the store. */

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,9 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         /** A lease does not exist, or has expired; the item has its id as the version. */
         LEASE_EXPIRED('l'),
         /** The values to read exceed {@link KeyValueMachine#MAX_LISTING_BYTES} together. */
-        TOO_LARGE('s');
+        TOO_LARGE('s'),
+        /** A step reads a text, and the value is binary; the item has its key. */
+        NOT_TEXT('b');
 
         private final char code;
 
@@ -39,11 +42,11 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
      * A key, and what is known of it.
      *
      * @param version of a key that was read or compared: the index of its last change, 0 if it has no value; of a
-     *     removed one: 1 if it had a value, else 0; of any other: the index of the transaction
-     * @param text the value of a key that was read or compared; of an appended key: the last one before it with the same
+     *     removed key or prefix: the number of keys that it had; of any other: the index of the transaction
+     * @param value the value of a key that was read or compared; of an appended key: the last one before it with the same
      *     prefix, if there is one
      */
-    public record Item(String key, long version, Optional<String> text) {}
+    public record Item(String key, long version, Optional<Content> value) {}
 
     public StoreTransactionResult {
         items = List.copyOf(items);
@@ -57,9 +60,9 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
             for (Item item : items) {
                 BinaryFields.writeText(item.key, out);
                 out.writeLong(item.version);
-                out.writeBoolean(item.text.isPresent());
-                if (item.text.isPresent()) {
-                    BinaryFields.writeText(item.text.get(), out);
+                out.writeBoolean(item.value.isPresent());
+                if (item.value.isPresent()) {
+                    BinaryFields.writeContent(item.value.get(), out);
                 }
             }
         });
@@ -87,8 +90,8 @@ public record StoreTransactionResult(Outcome outcome, List<Item> items) {
         for (int left = Short.toUnsignedInt(in.getShort()); left > 0; left--) {
             String key = BinaryFields.readText(in);
             long version = in.getLong();
-            boolean hasText = in.get() != 0;
-            items.add(new Item(key, version, hasText ? Optional.of(BinaryFields.readText(in)) : Optional.empty()));
+            boolean hasValue = in.get() != 0;
+            items.add(new Item(key, version, hasValue ? Optional.of(BinaryFields.readContent(in)) : Optional.empty()));
         }
         return new StoreTransactionResult(outcome, items);
     }

@@ -5,6 +5,7 @@ import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult.Item;
 import io.raftlite.node.kv.StoreTransactionResult.Outcome;
+import io.raftlite.protocol.Content;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,10 +25,10 @@ final class TransactionExecutor {
             }
         }
         if (!failed.isEmpty()) {
-            // If the texts are too large, the client can read them itself.
+            // If the values are too large, the client can read them itself.
             List<Item> found = read(failed, keys)
                     .orElseGet(() ->
-                            failed.stream().map(key -> withoutText(key, keys)).toList());
+                            failed.stream().map(key -> withoutValue(key, keys)).toList());
             return new StoreTransactionResult(Outcome.COMPARE_FAILED, found);
         }
         for (Step step : transaction.steps()) {
@@ -36,8 +37,13 @@ final class TransactionExecutor {
                 return new StoreTransactionResult(Outcome.LEASE_EXPIRED, List.of(lease));
             }
         }
+        for (Step step : transaction.steps()) {
+            if (step.action() == Action.GET && keys.isBinary(step.key())) {
+                return new StoreTransactionResult(Outcome.NOT_TEXT, List.of(withoutValue(step.key(), keys)));
+            }
+        }
         List<String> wanted = transaction.steps().stream()
-                .filter(step -> step.action() == Action.GET)
+                .filter(step -> step.action().isRead())
                 .map(Step::key)
                 .toList();
         Optional<List<Item>> read = read(wanted, keys);
@@ -48,7 +54,7 @@ final class TransactionExecutor {
         int reads = 0;
         for (int position = 0; position < transaction.steps().size(); position++) {
             Step step = transaction.steps().get(position);
-            if (step.action() == Action.GET) {
+            if (step.action().isRead()) {
                 items.add(read.get().get(reads++));
             } else {
                 items.add(change(step, keys, index, nowMillis, position));
@@ -61,18 +67,18 @@ final class TransactionExecutor {
         Item found =
                 switch (condition.test()) {
                     case VALUE, DIGEST -> found(condition.key(), keys);
-                    case VERSION, OTHER_VERSION -> withoutText(condition.key(), keys);
+                    case VERSION, OTHER_VERSION -> withoutValue(condition.key(), keys);
                 };
-        return condition.holds(found.text(), found.version());
+        return condition.holds(found.value(), found.version());
     }
 
-    /** Returns empty as soon as the texts are too large together. Each is a copy, so a thousand would not fit into the heap. */
+    /** Returns empty as soon as the values are too large together. Each is a copy, so a thousand would not fit into the heap. */
     private static Optional<List<Item>> read(List<String> wanted, Keyspace keys) {
         List<Item> items = new ArrayList<>();
         long letters = 0;
         for (String key : wanted) {
             Item item = found(key, keys);
-            letters += item.text().map(String::length).orElse(0);
+            letters += item.value().map(Content::length).orElse(0);
             if (letters > KeyValueMachine.MAX_LISTING_BYTES) {
                 return Optional.empty();
             }
@@ -85,17 +91,18 @@ final class TransactionExecutor {
         Value value = keys.get(key);
         return value == null
                 ? new Item(key, 0, Optional.empty())
-                : new Item(key, value.version(), Optional.of(value.text()));
+                : new Item(key, value.version(), Optional.of(value.content()));
     }
 
-    private static Item withoutText(String key, Keyspace keys) {
+    private static Item withoutValue(String key, Keyspace keys) {
         return new Item(key, keys.version(key), Optional.empty());
     }
 
     private static Item change(Step step, Keyspace keys, long index, long nowMillis, int position) {
         return switch (step.action()) {
-            case GET -> throw new IllegalArgumentException("a read changes nothing");
+            case GET, GET_BYTES -> throw new IllegalArgumentException("a read changes nothing");
             case DELETE -> new Item(step.key(), keys.remove(index, step.key()) ? 1 : 0, Optional.empty());
+            case DELETE_PREFIX -> new Item(step.key(), keys.removeAll(index, step.key()), Optional.empty());
             case SET -> {
                 keys.put(index, step.key(), step.value(), lease(step, keys, index, nowMillis, position));
                 yield new Item(step.key(), index, Optional.empty());
@@ -105,7 +112,7 @@ final class TransactionExecutor {
                 String key = StoreTransaction.appendedKey(step.key(), index);
                 Optional<String> before = keys.before(key, step.key());
                 keys.put(index, key, step.value(), lease);
-                yield new Item(key, index, before);
+                yield new Item(key, index, before.map(Content::of));
             }
         };
     }

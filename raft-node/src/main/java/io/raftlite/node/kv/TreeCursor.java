@@ -23,8 +23,7 @@ final class TreeCursor implements Iterator<byte[]> {
             slots[level] = Math.max(0, path[level].floor(first));
             path[level - 1] = path[level].child(slots[level]);
         }
-        int slot = path[0].search(first);
-        slots[0] = slot >= 0 ? slot : -slot - 1;
+        slots[0] = path[0].ceiling(first);
     }
 
     @Override

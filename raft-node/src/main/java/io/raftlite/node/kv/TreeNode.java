@@ -98,6 +98,12 @@ final class TreeNode {
         return slot >= 0 ? slot : -slot - 2;
     }
 
+    /** Returns the first slot whose key is at least the wanted one; the number of slots if there is none. */
+    int ceiling(byte[] wanted) {
+        int slot = search(wanted);
+        return slot >= 0 ? slot : -slot - 1;
+    }
+
     /** Replaces an item by another one with the same key. */
     void replace(int slot, byte[] item) {
         items[slot] = item;

@@ -6,7 +6,7 @@
  *   {@link Keyspace}         the keys in an {@link ItemTree}, and their {@link Leases}
  *   {@link Command}          text commands such as SET; {@link Reply} is their result
  *   {@link CommandKind}      binary commands: {@link StoreTransaction}, {@link LeaseCommand}
- *   {@link Query}            reads
+ *   {@link Query}            reads; a {@link Scan} lists keys, and a {@link StoreView} has all of them at one moment
  *   {@link Load}             restores a backup through memory; {@link StoreReplacement} through a file
  *   {@link StoreFormat}      snapshots and backups, with {@link LeaseFormat}
  * </pre>

@@ -1,6 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.kv.ChangeListener;
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -124,9 +125,9 @@ final class ChangeHistory implements ChangeListener {
     }
 
     @Override
-    public void changed(long index, String key, @Nullable String value) {
+    public void changed(long index, String key, @Nullable Content value) {
         byte[] name = key.getBytes(StandardCharsets.UTF_8);
-        byte[] text = value == null ? null : value.getBytes(StandardCharsets.UTF_8);
+        byte[] text = value == null ? null : value.bytes();
         int length = 2 * Integer.BYTES + name.length + (text == null ? 0 : text.length);
         if (isTooLargeWith(length)) {
             return;
@@ -354,7 +355,7 @@ final class ChangeHistory implements ChangeListener {
             String key = text(changes, changes.getInt());
             int length = changes.getInt();
             if (wanted.test(key)) {
-                to.changed(index, key, length == NONE ? null : text(changes, length));
+                to.changed(index, key, length == NONE ? null : content(changes, length));
             } else {
                 changes.position(changes.position() + Math.max(0, length));
             }
@@ -365,5 +366,11 @@ final class ChangeHistory implements ChangeListener {
         int start = from.position();
         from.position(start + length);
         return new String(from.array(), from.arrayOffset() + start, length, StandardCharsets.UTF_8);
+    }
+
+    private static Content content(ByteBuffer from, int length) {
+        int start = from.position();
+        from.position(start + length);
+        return Content.of(from.array(), from.arrayOffset() + start, length);
     }
 }

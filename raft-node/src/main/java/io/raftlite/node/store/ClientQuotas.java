@@ -3,8 +3,8 @@ package io.raftlite.node.store;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.KeyValueMachine;
-import io.raftlite.node.kv.PrefixSizes;
-import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.StoreView;
+import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class ClientQuotas {
 
     private final StoreMachine machine;
     private final StoreCapacity capacity;
-    private final Function<ByteBuffer, CompletableFuture<?>> query;
+    private final Function<ByteBuffer, CompletableFuture<Applied>> query;
     private final Executor background;
     /** The memory of the keys under each prefix, at the last measurement. */
     private final Map<String, Long> bytes = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ final class ClientQuotas {
      * @param query asks the state machine on its thread
      * @param background measures the keys
      */
-    ClientQuotas(StoreMachine machine, Function<ByteBuffer, CompletableFuture<?>> query, Executor background) {
+    ClientQuotas(StoreMachine machine, Function<ByteBuffer, CompletableFuture<Applied>> query, Executor background) {
         this.machine = machine;
         this.capacity = machine.capacity();
         this.query = query;
@@ -92,16 +92,14 @@ final class ClientQuotas {
     private void measure() {
         if (System.nanoTime() - dueNanos >= 0 && isMeasuring.compareAndSet(false, true)) {
             long before = capacity.heldBytes();
-            var unused = query.apply(Query.sizes())
-                    .thenRunAsync(() -> machine.takeSizes().ifPresent(sizes -> measure(sizes, before)), background)
-                    .whenComplete((done, failure) -> {
-                        machine.takeSizes().ifPresent(PrefixSizes::close);
-                        isMeasuring.set(false);
-                    });
+            var unused = machine.views()
+                    .capture(query)
+                    .thenAcceptAsync(captured -> measure(captured.view(), before), background)
+                    .whenComplete((done, failure) -> isMeasuring.set(false));
         }
     }
 
-    private void measure(PrefixSizes sizes, long storeBytes) {
+    private void measure(StoreView sizes, long storeBytes) {
         long start = System.nanoTime();
         try (sizes) {
             bytes.replaceAll((prefix, old) -> sizes.bytes(prefix));

@@ -34,7 +34,8 @@ final class KeyValueRoutes {
         machine.countWatchers(watches::count);
         return Stream.of(
                         List.of(new Route(Permission.READ, "GET", "/", KeyValueRoutes::index)),
-                        new StoreHandlers(gateway, writes).routes(),
+                        new StoreHandlers(gateway, writes, machine::countRead).routes(),
+                        new ListingHandlers(gateway, machine.views()).routes(),
                         new RestoreHandlers(gateway, machine).routes(),
                         new WatchHandlers(gateway, machine.history(), watches).routes(),
                         new TransactionHandlers(writes).routes(),

@@ -23,6 +23,7 @@ import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -101,14 +102,14 @@ final class LockHandlers {
 
     /** Appends a waiter to the queue, and waits for the lock as long as the request says. */
     private CompletableFuture<ApiResponse> acquire(ApiRequest request, Function<ApiRequest, String> text) {
-        String queue = StoreHandlers.requireInPath(request.lastOfPath()) + "/";
+        String queue = StoreHandlers.requireInPath(Command.requireKey(request.lastOfPath())) + "/";
         request.sender().rights().requireKey(TokenRole.WRITE, queue);
         String lease = request.parameter(Parameter.LEASE)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "a lock needs the parameter lease: open one by POST /api/v1/leases"));
         long deadline = deadline(request);
-        Step step =
-                TransactionBody.leased(Action.APPEND, queue, text.apply(request), Optional.of(lease), Optional.empty());
+        Step step = TransactionBody.leased(
+                Action.APPEND, queue, Content.of(text.apply(request)), Optional.of(lease), Optional.empty());
         return writes.writeThen(
                 request,
                 new StoreTransaction(List.of(), List.of(step)).encoded(),
@@ -130,7 +131,7 @@ final class LockHandlers {
         }
         LockWaiter waiter = new LockWaiter(step.key(), applied.index());
         // The key before this one need not be a waiter.
-        boolean isFirst = result.items().stream().allMatch(item -> item.text().isEmpty());
+        boolean isFirst = result.items().stream().allMatch(item -> item.value().isEmpty());
         // A repeated request gets its first result, and waiters may have left since.
         if (isFirst && !applied.replayed()) {
             return completedFuture(response(waiter, 0));
@@ -149,7 +150,7 @@ final class LockHandlers {
     private CompletableFuture<ApiResponse> merge(ApiRequest request, Step step, long index, long deadline) {
         return gateway.node()
                 .calls()
-                .read(Query.sameWaiters(step.key(), step.lease(), step.value()), Consistency.STALE, index)
+                .read(Query.sameWaiters(step.key(), step.lease(), step.value().text()), Consistency.STALE, index)
                 .thenCompose(found -> {
                     List<Listing.Item> same = Listing.decode(found.result()).items();
                     if (same.size() < 2) {

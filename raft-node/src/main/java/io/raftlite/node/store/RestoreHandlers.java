@@ -17,8 +17,8 @@ import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Route;
-import io.raftlite.node.kv.Listing;
-import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Page;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -107,8 +108,10 @@ final class RestoreHandlers {
     }
 
     private boolean isEmpty() {
-        Applied first = node.calls().read(Query.list("", "", 1)).join();
-        return Listing.decode(first.result()).items().isEmpty();
+        Applied first = node.calls()
+                .read(new Scan("", "", 1, Set.of(Scan.Option.KEYS)).encoded())
+                .join();
+        return Page.decode(first.result()).items().isEmpty();
     }
 
     private ApiResponse replace(Path file, boolean force, String whose) throws IOException {

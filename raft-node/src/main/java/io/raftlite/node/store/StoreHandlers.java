@@ -1,14 +1,11 @@
 package io.raftlite.node.store;
 
-import static io.raftlite.node.http.Parameter.AFTER_KEY;
+import static io.raftlite.node.http.Parameter.BINARY;
 import static io.raftlite.node.http.Parameter.CONDITION;
 import static io.raftlite.node.http.Parameter.CONSISTENCY;
 import static io.raftlite.node.http.Parameter.FORWARD;
 import static io.raftlite.node.http.Parameter.LEASE;
-import static io.raftlite.node.http.Parameter.LEASED;
-import static io.raftlite.node.http.Parameter.LIMIT;
 import static io.raftlite.node.http.Parameter.MIN_INDEX;
-import static io.raftlite.node.http.Parameter.PREFIX;
 import static io.raftlite.node.http.Parameter.RAW;
 import static io.raftlite.node.http.Parameter.TTL;
 
@@ -19,21 +16,22 @@ import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.EtagCondition;
 import io.raftlite.node.http.JsonBody;
-import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.http.Route;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.Command;
-import io.raftlite.node.kv.Listing;
+import io.raftlite.node.kv.Page;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.Reply;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransaction.Test;
 import io.raftlite.node.kv.StoreTransactionResult;
 import io.raftlite.node.kv.Utf8;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Origin;
 import java.io.IOException;
@@ -44,7 +42,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -56,14 +56,28 @@ final class StoreHandlers {
             "the body must be a JSON object like {\"value\":\"text\"}; for plain text, use PUT on a key and POST on a lock";
     private static final String COMPARE_FORM =
             "the body must be a JSON object like {\"key\":\"x\",\"expected\":\"old text\",\"value\":\"new text\"}";
-    private static final Map<String, JsonBody.Kind> COMPARE_FIELDS =
-            Map.of("key", JsonBody.Kind.TEXT, "expected", JsonBody.Kind.TEXT, "value", JsonBody.Kind.TEXT);
+    private static final Map<String, JsonBody.Kind> COMPARE_FIELDS = Map.of(
+            "key",
+            JsonBody.Kind.TEXT,
+            "expected",
+            JsonBody.Kind.TEXT,
+            "expectedBase64",
+            JsonBody.Kind.TEXT,
+            "value",
+            JsonBody.Kind.TEXT,
+            "base64",
+            JsonBody.Kind.TEXT);
+    private static final Map<String, JsonBody.Kind> VALUE_FIELDS =
+            Map.of("value", JsonBody.Kind.TEXT, "base64", JsonBody.Kind.TEXT);
 
     private final MembershipView members;
     private final StoreWrites writes;
     private final Gateway gateway;
+    private final Consumer<String> onRead;
 
-    StoreHandlers(Gateway gateway, StoreWrites writes) {
+    /** @param onRead counts the read of a key */
+    StoreHandlers(Gateway gateway, StoreWrites writes, Consumer<String> onRead) {
+        this.onRead = onRead;
         this.members = gateway.members();
         this.writes = writes;
         this.gateway = gateway;
@@ -75,23 +89,13 @@ final class StoreHandlers {
                 // Commands that change something need more permissions, which are checked for each command.
                 new Route(Permission.READ, "POST", "/submit", this::submit, FORWARD, CONSISTENCY, MIN_INDEX),
                 new Route(Permission.READ, "POST", "/api/v1/submit-batch", this::submitBatch, FORWARD, CONSISTENCY),
-                new Route(
-                        Permission.READ,
-                        "GET",
-                        "/api/v1/kv",
-                        this::listKeys,
-                        PREFIX,
-                        AFTER_KEY,
-                        LIMIT,
-                        LEASED,
-                        CONSISTENCY,
-                        MIN_INDEX),
-                new Route(Permission.READ, "GET", key, this::getKey, RAW, CONDITION, CONSISTENCY, MIN_INDEX),
+                new Route(Permission.READ, "GET", key, this::getKey, RAW, BINARY, CONDITION, CONSISTENCY, MIN_INDEX),
                 new Route(
                         Permission.WRITE,
                         "PUT",
                         key,
-                        put -> putKey(put, StoreHandlers::text),
+                        put -> putKey(put, StoreHandlers::content),
+                        BINARY,
                         TTL,
                         LEASE,
                         CONDITION,
@@ -100,7 +104,7 @@ final class StoreHandlers {
                         Permission.WRITE,
                         "POST",
                         key,
-                        post -> putKey(post, StoreHandlers::jsonText),
+                        post -> putKey(post, StoreHandlers::jsonContent),
                         TTL,
                         LEASE,
                         CONDITION,
@@ -168,52 +172,80 @@ final class StoreHandlers {
         String subject = key.isEmpty() ? "the key" : "the key '" + key + "'";
         return switch (reply.outcome()) {
             case OK -> Optional.empty();
-            case NOT_FOUND -> Optional.of(Problem.NOT_FOUND.response(subject + " has no value", members, key));
+            case NOT_FOUND ->
+                Optional.of(
+                        isBinary(reply)
+                                ? notText(key, members)
+                                : Problem.NOT_FOUND.response(subject + " has no value", members, key));
             case NOT_EQUAL -> Optional.of(Problem.COMPARE_FAILED.response(reply.text(), members, key));
             case NOT_A_NUMBER -> Optional.of(Problem.NOT_A_NUMBER.response(reply.text(), members, key));
         };
     }
 
+    /** Returns whether a text command has found a binary value. */
+    static boolean isBinary(Reply reply) {
+        return reply.outcome() == Reply.Outcome.NOT_FOUND && reply.version() > 0;
+    }
+
+    /** Returns the refusal for a reader that has not asked for bytes. It would take a missing or altered text for the value. */
+    static ApiResponse notText(String key, MembershipView members) {
+        return Problem.NOT_TEXT.response("the value of the key '" + key + "' is binary, not text", members, key);
+    }
+
     private CompletableFuture<ApiResponse> getKey(ApiRequest request) {
         String key = key(request, TokenRole.READ);
-        boolean raw = request.has(RAW);
         EtagCondition condition = request.condition();
-        return gateway.query(request, Query.get(key), applied -> {
-            Reply reply = Reply.decode(applied.result());
-            if (reply.outcome() == Reply.Outcome.OK && !condition.isMatched(reply.version())) {
-                return changedSince(key, reply);
+        onRead.accept(key);
+        return gateway.query(request, Scan.of(key).encoded(), applied -> {
+            Optional<Page.Item> item =
+                    Page.decode(applied.result()).items().stream().findFirst();
+            long version = item.map(Page.Item::version).orElse(0L);
+            if (item.isPresent() && !condition.isMatched(version)) {
+                return changedSince(key, version);
             }
-            if (condition.isKnown(reply.version())) {
-                return ApiResponse.notModified().with("ETag", tag(reply));
+            if (condition.isKnown(version)) {
+                return ApiResponse.notModified().with("ETag", tag(version));
             }
-            return refusal(reply, key).orElseGet(() -> found(key, reply, applied, raw));
+            return item.map(value -> found(request, value, applied))
+                    .orElseGet(() -> Problem.NOT_FOUND.response("the key '" + key + "' has no value", members, key));
         });
     }
 
-    private String tag(Reply reply) {
-        return EtagCondition.tag(reply.version(), members.incarnation());
+    private String tag(long version) {
+        return EtagCondition.tag(version, members.incarnation());
     }
 
-    private ApiResponse changedSince(String key, Reply reply) {
-        if (reply.version() == 0) {
+    private ApiResponse changedSince(String key, long version) {
+        if (version == 0) {
             return Problem.PRECONDITION_FAILED.response(
                     "the key '" + key + "' has no value, or its value does not match the request's condition",
                     members,
                     key);
         }
-        String tag = tag(reply);
+        String tag = tag(version);
         return Problem.PRECONDITION_FAILED
                 .response("the entity tag of the key '" + key + "' is " + tag, members, key)
                 .with("ETag", tag);
     }
 
-    private ApiResponse found(String key, Reply reply, Applied applied, boolean raw) {
-        ApiResponse response = raw
-                ? ApiResponse.text(reply.text())
-                : describe(key, reply.text(), reply.version())
-                        .put("index", applied.index())
-                        .response();
-        return response.with("ETag", tag(reply));
+    private ApiResponse found(ApiRequest request, Page.Item item, Applied applied) {
+        if (item.value().isBinary() && !request.has(BINARY)) {
+            return notText(item.key(), members);
+        }
+        ApiResponse response;
+        if (!request.has(RAW)) {
+            response = ListingHandlers.describe(item, true)
+                    .put("index", applied.index())
+                    .response();
+        } else if (request.has(BINARY)) {
+            response = ApiResponse.of(
+                    ApiResponse.BYTES, ByteBuffer.wrap(item.value().bytes()));
+        } else {
+            response = ApiResponse.text(item.value().text());
+        }
+        OptionalLong ttlMillis = item.stored().ttlMillis();
+        return response.with("ETag", tag(item.version()))
+                .with(ApiResponse.TTL, ttlMillis.isPresent() ? String.valueOf(ttlMillis.getAsLong()) : "");
     }
 
     /** Returns the key in a request, if its sender has the role {@code needed} for it. */
@@ -225,7 +257,7 @@ final class StoreHandlers {
 
     /** Returns the key at the end of a path, or throws {@link IllegalArgumentException} if it is none. */
     static String requireInPath(String key) {
-        Command.requireKey(key);
+        StoreTransaction.requireKey(key);
         if (key.equals(".") || key.equals("..")) {
             // A client or a proxy would interpret them as steps to another path.
             throw new IllegalArgumentException("the key '" + key + "' cannot be part of a path: use POST /submit");
@@ -236,11 +268,11 @@ final class StoreHandlers {
     /** Sets a key if it has the expected value, or, without one, if it does not exist. */
     private CompletableFuture<ApiResponse> compareAndSet(ApiRequest request) {
         JsonBody body = JsonBody.parse(request.body(), COMPARE_FORM, COMPARE_FIELDS);
-        String key = Command.requireKey(body.requireText("key"));
-        StoreTransaction.Condition expected = body.text("expected")
-                .map(text -> StoreTransaction.Condition.ofValue(key, text))
+        String key = StoreTransaction.requireKey(body.requireText("key"));
+        StoreTransaction.Condition expected = TransactionBody.content(body, "expected", "expectedBase64")
+                .map(value -> StoreTransaction.Condition.ofValue(key, value))
                 .orElseGet(() -> StoreTransaction.Condition.ofVersion(key, 0));
-        Step set = Step.set(key, body.requireText("value"));
+        Step set = new Step(StoreTransaction.Action.SET, key, TransactionBody.requireContent(body), 0, 0);
         request.sender().rights().requireKey(TokenRole.WRITE, key);
         return writes.change(request, List.of(expected), set, applied -> {
             Reply reply = Reply.decode(applied.result());
@@ -252,15 +284,15 @@ final class StoreHandlers {
         });
     }
 
-    private CompletableFuture<ApiResponse> putKey(ApiRequest request, Function<ApiRequest, String> text) {
+    private CompletableFuture<ApiResponse> putKey(ApiRequest request, Function<ApiRequest, Content> content) {
         String key = key(request, TokenRole.WRITE);
-        String value = text.apply(request);
+        Content value = content.apply(request);
         Optional<String> lease = request.parameter(LEASE);
         Optional<String> ttl = request.parameter(TTL);
-        if (lease.isEmpty() && ttl.isEmpty()) {
-            return change(request, Step.set(key, value));
-        }
         Step step = TransactionBody.leased(StoreTransaction.Action.SET, key, value, lease, ttl);
+        if (lease.isEmpty() && ttl.isEmpty()) {
+            return change(request, step);
+        }
         StoreTransaction transaction = new StoreTransaction(conditions(key, request.condition()), List.of(step));
         transaction.requireValid();
         return writes.write(request, transaction.encoded(), applied -> transacted(step, applied));
@@ -280,6 +312,24 @@ final class StoreHandlers {
     static String jsonText(ApiRequest request) {
         return JsonBody.parse(request.body(), VALUE_FORM, Map.of("value", JsonBody.Kind.TEXT))
                 .requireText("value");
+    }
+
+    private static Content jsonContent(ApiRequest request) {
+        return TransactionBody.requireContent(JsonBody.parse(request.body(), VALUE_FORM, VALUE_FIELDS));
+    }
+
+    /** A writer opts in to bytes, so that a text in another encoding is refused. */
+    private static Content content(ApiRequest request) {
+        ByteBuffer body = request.body().duplicate();
+        ProblemException.requireTextSize(body.remaining());
+        byte[] bytes = new byte[body.remaining()];
+        body.get(bytes);
+        Content value = Content.of(bytes);
+        if (value.isBinary() && !request.has(BINARY)) {
+            throw new IllegalArgumentException(
+                    "the value must be text in UTF-8; to store these bytes, add ?binary=true");
+        }
+        return value;
     }
 
     /** Returns the text of a body, or throws {@link IllegalArgumentException} if it is none. */
@@ -312,45 +362,19 @@ final class StoreHandlers {
     private static StoreTransaction.Condition condition(
             String key, EtagCondition.Tags tags, Test named, Test contrary) {
         return tags.isAny()
-                ? new StoreTransaction.Condition(key, contrary, "", List.of(0L))
-                : new StoreTransaction.Condition(key, named, "", tags.versions());
+                ? new StoreTransaction.Condition(key, contrary, Content.EMPTY, List.of(0L))
+                : new StoreTransaction.Condition(key, named, Content.EMPTY, tags.versions());
     }
 
     private ApiResponse changed(String key, Applied applied) {
         Reply reply = Reply.decode(applied.result());
         ApiResponse response = reply.outcome() == Reply.Outcome.OK
-                ? done(reply, applied).with("ETag", reply.version() == 0 ? "" : tag(reply))
-                : changedSince(key, reply);
+                ? done(reply, applied).with("ETag", reply.version() == 0 ? "" : tag(reply.version()))
+                : changedSince(key, reply.version());
         return StoreWrites.marked(response, applied);
     }
 
     private CompletableFuture<ApiResponse> deleteKey(ApiRequest request) {
         return change(request, Step.delete(key(request, TokenRole.WRITE)));
-    }
-
-    private CompletableFuture<ApiResponse> listKeys(ApiRequest request) {
-        int limit = (int) request.number(LIMIT, DEFAULT_LIMIT, 1, Listing.MAX_ITEMS);
-        String prefix = WatchScope.prefix(request);
-        String after = request.parameter(AFTER_KEY).orElse("");
-        StorePermissions.requireListing(request.sender().rights(), prefix, after);
-        ByteBuffer query =
-                request.has(LEASED) ? Query.listOfLeases(prefix, after, limit) : Query.list(prefix, after, limit);
-        return gateway.query(request, query, applied -> listed(Listing.decode(applied.result())));
-    }
-
-    private static ApiResponse listed(Listing listing) {
-        List<Listing.Item> items = listing.items();
-        return new JsonBuilder()
-                .put(
-                        "items",
-                        items.stream()
-                                .map(item -> describe(item.key(), item.value(), item.version()))
-                                .toList())
-                .put("next", listing.more() ? items.get(items.size() - 1).key() : null)
-                .response();
-    }
-
-    private static JsonBuilder describe(String key, String value, long version) {
-        return new JsonBuilder().put("key", key).put("value", value).put("version", version);
     }
 }

@@ -8,7 +8,6 @@ import io.raftlite.node.backup.SelfRestoringMachine;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.KeyValueMachine;
-import io.raftlite.node.kv.PrefixSizes;
 import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
@@ -22,13 +21,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     private final KeyReadCounts reads = new KeyReadCounts();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong leases = new AtomicLong();
-    private final AtomicReference<@Nullable PrefixSizes> sizes = new AtomicReference<>();
+    private final ViewRequests views = new ViewRequests();
     private volatile IntSupplier watchers = () -> 0;
     private volatile @Nullable NodeBackups backups;
     /** The index of the last call of {@link #replace} that needed the memory of the old keys. */
@@ -99,9 +98,8 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
 
     @Override
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
-        if (Query.isForSizes(query)) {
-            takeSizes().ifPresent(PrefixSizes::close);
-            sizes.set(machine.captureSizes());
+        if (ViewRequests.isRequest(query)) {
+            views.execute(query, () -> machine.capture(timeMillis));
             return ByteBuffer.allocate(0);
         }
         if (memoryBudgets.responses().isUsedUp() && machine.answerLength(query) > ByteBudget.SMALL_BYTES) {
@@ -111,9 +109,13 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
         return machine.query(timeMillis, query);
     }
 
-    /** Hands over what {@link Query#sizes} has captured, once. The caller must close it. */
-    Optional<PrefixSizes> takeSizes() {
-        return Optional.ofNullable(sizes.getAndSet(null));
+    ViewRequests views() {
+        return views;
+    }
+
+    /** Counts a read of one key that is no {@link Query#get}. */
+    void countRead(String key) {
+        reads.count(StandardCharsets.UTF_8.encode(key));
     }
 
     @Override

@@ -37,10 +37,12 @@ final class StorePermissions {
      */
     static void requireTransaction(AccessRights rights, StoreTransaction transaction) {
         transaction.conditions().forEach(condition -> rights.requireKey(TokenRole.READ, condition.key()));
-        transaction
-                .steps()
-                .forEach(step -> rights.requireKey(
-                        step.action() == StoreTransaction.Action.GET ? TokenRole.READ : TokenRole.WRITE, step.key()));
+        for (StoreTransaction.Step step : transaction.steps()) {
+            if (step.key().isEmpty()) {
+                rights.requireAllKeys(TokenRole.WRITE, "this step deletes all; give it a prefix");
+            }
+            rights.requireKey(step.action().isRead() ? TokenRole.READ : TokenRole.WRITE, step.key());
+        }
     }
 
     /** Refuses a listing that would show keys outside of the sender's prefix. */

@@ -1,5 +1,6 @@
 package io.raftlite.node.store;
 
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.protocol.BackupHeader;
@@ -30,10 +31,7 @@ record StoreRestore(long keys, long index) {
      */
     static StoreRestore of(Path file, boolean onlyIfEmpty, StoreMachine machine) throws IOException {
         machine.backups().requireCompatible(file);
-        StoreReplacement.Size size;
-        try (InputStream content = BackupFormat.content(file)) {
-            size = StoreReplacement.measure(content);
-        }
+        StoreReplacement.Size size = measure(file);
         StoreCapacity capacity = machine.capacity();
         // The log time stays: a backup has no TTLs, and the keys that have one would expire early.
         BackupHeader header = BackupFormat.header(file);
@@ -60,8 +58,8 @@ record StoreRestore(long keys, long index) {
 
     /** Returns the first state of a store that starts from a verified file. */
     static Snapshot initialState(Path file, StoreCapacity capacity) throws IOException {
-        try (InputStream content = BackupFormat.content(file)) {
-            require(StoreReplacement.measure(content), capacity, capacity.ownLimitBytes());
+        try {
+            require(measure(file), capacity, capacity.ownLimitBytes());
         } catch (UncheckedIOException refused) {
             throw refused.getCause();
         }
@@ -70,6 +68,17 @@ record StoreRestore(long keys, long index) {
                 StoreReplacement.writeSnapshot(content, out);
             }
         };
+    }
+
+    private static StoreReplacement.Size measure(Path file) throws IOException {
+        try (InputStream content = BackupFormat.content(file)) {
+            StoreReplacement.Size size = StoreReplacement.measure(content);
+            // Without the version, nothing would keep it from a member that cannot read it.
+            if (size.hasBinary() && BackupFormat.header(file).version() < CommandKind.EXTENDED_TRANSACTION.version()) {
+                throw new IOException("the backup is damaged: it has binary values, but not their version");
+            }
+            return size;
+        }
     }
 
     /** Checks that a backup fits at a member with this limit, and returns the maximum size of the store there. */

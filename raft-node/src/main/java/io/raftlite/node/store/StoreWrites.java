@@ -2,10 +2,12 @@ package io.raftlite.node.store;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.raftlite.RaftException;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.calls.CallRequest;
+import io.raftlite.node.calls.Calls;
 import io.raftlite.node.calls.ResultReceiver;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
@@ -20,6 +22,7 @@ import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
@@ -88,8 +91,10 @@ final class StoreWrites {
     CompletableFuture<ApiResponse> change(
             ApiRequest request, List<Condition> conditions, Step step, Function<Applied, ApiResponse> response) {
         ByteBuffer command = step.command();
+        Function<Applied, CompletableFuture<ApiResponse>> asReply =
+                applied -> completedFuture(response.apply(fitting(asCommand(applied, step))));
         if (conditions.isEmpty()) {
-            return writeText(request, command, request.origin(), response);
+            return writeThen(request, command, request.origin(), asReply);
         }
         // A command that fits must not be refused because of its conditions.
         Optional<ApiResponse> refusal = refusal(request.sender().rights(), command);
@@ -98,11 +103,7 @@ final class StoreWrites {
         }
         // Expected and new value may exceed the limit for a command together.
         List<Condition> shorter = conditions.stream().map(Condition::shortened).toList();
-        return send(
-                request,
-                new StoreTransaction(shorter, List.of(step)).encoded(),
-                request.origin(),
-                applied -> completedFuture(response.apply(fitting(asCommand(applied, step)))));
+        return send(request, new StoreTransaction(shorter, List.of(step)).encoded(), request.origin(), asReply);
     }
 
     /**
@@ -148,7 +149,7 @@ final class StoreWrites {
                         command,
                         node.calls().execute(request.sender().rights().client(), command, origin))
                 .thenCompose(response)
-                .exceptionallyCompose(failure -> unreadable(failure, origin)));
+                .exceptionallyCompose(failure -> explain(failure, command, origin)));
     }
 
     /** Logs who has sent a command once it is applied, if the write log is on. Returns the given future. */
@@ -177,11 +178,12 @@ final class StoreWrites {
         if (!CommandKind.hasKind(command)) {
             return Command.decode(command).changed();
         }
-        return CommandKind.of(command) != CommandKind.TRANSACTION
+        return !CommandKind.isTransaction(command)
                 ? List.of()
                 : StoreTransaction.decode(command).steps().stream()
-                        .filter(step -> step.action() != StoreTransaction.Action.GET)
-                        .map(Step::key)
+                        .filter(step -> !step.action().isRead())
+                        .map(step ->
+                                step.action() == StoreTransaction.Action.DELETE_PREFIX ? step.key() + "*" : step.key())
                         .toList();
     }
 
@@ -205,6 +207,20 @@ final class StoreWrites {
                     .thenCompose(done -> all.get(all.size() - 1))
                     .thenApply(response);
         });
+    }
+
+    private CompletableFuture<ApiResponse> explain(Throwable failure, ByteBuffer command, Origin origin) {
+        // A leader of release 1.5 knows no versions, and only says that the command is invalid.
+        if (CommandKind.versionNeededBy(command)
+                        > node.report().versions().map(VersionInfo::inForce).orElse(0L)
+                && Calls.reason(failure) instanceof RaftException.Rejected rejected
+                && rejected.reason() == RaftException.Rejected.Reason.INVALID) {
+            return completedFuture(Problem.CONFLICT.response(
+                    "the leader " + leaderName() + " has refused a command that needs release 1.6 at every member: "
+                            + rejected.getMessage(),
+                    members));
+        }
+        return unreadable(failure, origin);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -23,20 +24,32 @@ final class TransactionBody {
     private static final Map<String, JsonBody.Kind> FIELDS =
             Map.of("if", JsonBody.Kind.OBJECTS, "then", JsonBody.Kind.OBJECTS);
 
-    private static final Map<String, Action> ACTIONS = new TreeMap<>(
-            Map.of("set", Action.SET, "delete", Action.DELETE, "get", Action.GET, "append", Action.APPEND));
+    private static final Map<String, Action> ACTIONS = new TreeMap<>(Map.of(
+            "set",
+            Action.SET,
+            "delete",
+            Action.DELETE,
+            "get",
+            Action.GET,
+            "append",
+            Action.APPEND,
+            "deletePrefix",
+            Action.DELETE_PREFIX));
 
-    private static final Map<String, JsonBody.Kind> PARTS = Map.of(
-            "key", JsonBody.Kind.TEXT,
-            "value", JsonBody.Kind.TEXT,
-            "version", JsonBody.Kind.NUMBER,
-            "absent", JsonBody.Kind.FLAG,
-            "set", JsonBody.Kind.TEXT,
-            "delete", JsonBody.Kind.TEXT,
-            "get", JsonBody.Kind.TEXT,
-            "append", JsonBody.Kind.TEXT,
-            "ttl", JsonBody.Kind.TEXT,
-            "lease", JsonBody.Kind.TEXT);
+    private static final Map<String, JsonBody.Kind> PARTS = Map.ofEntries(
+            Map.entry("key", JsonBody.Kind.TEXT),
+            Map.entry("value", JsonBody.Kind.TEXT),
+            Map.entry("base64", JsonBody.Kind.TEXT),
+            Map.entry("version", JsonBody.Kind.NUMBER),
+            Map.entry("absent", JsonBody.Kind.FLAG),
+            Map.entry("set", JsonBody.Kind.TEXT),
+            Map.entry("delete", JsonBody.Kind.TEXT),
+            Map.entry("deletePrefix", JsonBody.Kind.TEXT),
+            Map.entry("all", JsonBody.Kind.FLAG),
+            Map.entry("get", JsonBody.Kind.TEXT),
+            Map.entry("append", JsonBody.Kind.TEXT),
+            Map.entry("ttl", JsonBody.Kind.TEXT),
+            Map.entry("lease", JsonBody.Kind.TEXT));
 
     private static final JsonBody.Lists LISTS =
             new JsonBody.Lists(StoreTransaction.MAX_PARTS, StoreTransaction.TOO_MANY, PARTS);
@@ -64,18 +77,18 @@ final class TransactionBody {
 
     private static Condition condition(JsonBody part) {
         String key = part.requireText("key");
-        part.requireOnly("key", "value", "version", "absent");
+        part.requireOnly("key", "value", "base64", "version", "absent");
         if (part.count() != 2) {
-            throw new IllegalArgumentException(
-                    "the condition for '" + key + "' needs exactly one of \"value\", \"version\" and \"absent\":true");
+            throw new IllegalArgumentException("the condition for '" + key
+                    + "' needs exactly one of \"value\", \"base64\", \"version\" and \"absent\":true");
         }
         if (part.has("absent") && !part.flag("absent", true)) {
             throw new IllegalArgumentException(
                     "\"absent\" can only be true; leave the condition for '" + key + "' out");
         }
-        return part.has("value")
-                ? Condition.ofValue(key, part.requireText("value"))
-                : Condition.ofVersion(key, part.number("version", 0));
+        return content(part, Content.TEXT_FIELD, Content.BASE64_FIELD)
+                .map(value -> Condition.ofValue(key, value))
+                .orElseGet(() -> Condition.ofVersion(key, part.number("version", 0)));
     }
 
     private static Step step(JsonBody part) {
@@ -88,10 +101,38 @@ final class TransactionBody {
         String key = part.requireText(name);
         if (action == Action.GET || action == Action.DELETE) {
             part.requireOnly(name);
-            return action == Action.GET ? Step.get(key) : Step.delete(key);
+            return Step.of(action, key);
         }
-        part.requireOnly(name, "value", "ttl", "lease");
-        return leased(action, key, part.requireText("value"), part.text("lease"), part.text("ttl"));
+        if (action == Action.DELETE_PREFIX) {
+            part.requireOnly(name, "all");
+            // An empty prefix is more likely a variable that was not set.
+            if (key.isEmpty() && !part.flag("all", false)) {
+                throw new IllegalArgumentException(
+                        "the empty prefix deletes every key; if you want that, add \"all\":true");
+            }
+            return Step.of(action, key);
+        }
+        part.requireOnly(name, "value", "base64", "ttl", "lease");
+        return leased(action, key, requireContent(part), part.text("lease"), part.text("ttl"));
+    }
+
+    /** Returns the value in the field {@code value} or {@code base64}. */
+    static Content requireContent(JsonBody fields) {
+        return content(fields, Content.TEXT_FIELD, Content.BASE64_FIELD)
+                .orElseGet(() -> Content.of(fields.requireText(Content.TEXT_FIELD)));
+    }
+
+    /** Returns the value in one of two fields; empty if there is neither. */
+    static Optional<Content> content(JsonBody fields, String text, String base64) {
+        if (fields.has(text) && fields.has(base64)) {
+            throw new IllegalArgumentException("give only one of \"" + text + "\" and \"" + base64 + "\"");
+        }
+        try {
+            return fields.text(text).map(Content::of).or(() -> fields.text(base64)
+                    .map(Content::ofBase64));
+        } catch (IllegalArgumentException notBase64) {
+            throw new IllegalArgumentException("the field \"" + base64 + "\" must be base64", notBase64);
+        }
     }
 
     /** @throws IllegalArgumentException if the TTL is invalid; so is 0, which would mean that the key never expires */
@@ -104,7 +145,7 @@ final class TransactionBody {
      *
      * @throws IllegalArgumentException if the lease or the TTL is invalid
      */
-    static Step leased(Action action, String key, String value, Optional<String> lease, Optional<String> ttl) {
+    static Step leased(Action action, String key, Content value, Optional<String> lease, Optional<String> ttl) {
         return new Step(
                 action,
                 key,

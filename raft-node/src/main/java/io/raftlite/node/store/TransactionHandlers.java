@@ -12,10 +12,14 @@ import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult;
 import io.raftlite.node.kv.StoreTransactionResult.Item;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
+import io.raftlite.replica.Origin;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import okio.ByteString;
 
 /** The route for transactions. */
 final class TransactionHandlers {
@@ -27,22 +31,49 @@ final class TransactionHandlers {
 
     List<Route> routes() {
         // A transaction that changes something needs more permissions, which are checked for each one.
-        return List.of(new Route(Permission.READ, "POST", "/api/v1/txn", this::submit, Parameter.FORWARD));
+        return List.of(
+                new Route(Permission.READ, "POST", "/api/v1/txn", this::submit, Parameter.BINARY, Parameter.FORWARD));
     }
 
     private CompletableFuture<ApiResponse> submit(ApiRequest request) {
         StoreTransaction transaction = TransactionBody.parse(request.body());
         StorePermissions.requireTransaction(request.sender().rights(), transaction);
-        return writes.write(
-                request,
-                transaction.encoded(),
-                applied -> StoreWrites.marked(response(transaction.steps(), applied), applied));
+        boolean readsBytes = request.has(Parameter.BINARY) && transaction.isExtended();
+        return submit(request, readsBytes ? transaction.readingBytes() : transaction, request.origin());
     }
 
-    private ApiResponse response(List<Step> steps, Applied applied) {
-        StoreTransactionResult result = StoreTransactionResult.decode(applied.result());
+    /**
+     * A step that reads bytes would raise the version. So the first attempt reads text, and changes nothing if it finds a binary
+     * value. The second has a key of its own, so that a retry of the request finds both results.
+     */
+    private CompletableFuture<ApiResponse> submit(ApiRequest request, StoreTransaction transaction, Origin origin) {
+        return writes.writeThen(request, transaction.encoded(), origin, applied -> {
+            StoreTransactionResult result = StoreTransactionResult.decode(applied.result());
+            if (result.outcome() == StoreTransactionResult.Outcome.NOT_TEXT
+                    && request.has(Parameter.BINARY)
+                    && !transaction.isExtended()) {
+                return submit(request, transaction.readingBytes(), second(origin));
+            }
+            return CompletableFuture.completedFuture(
+                    StoreWrites.marked(response(request, transaction.steps(), result, applied), applied));
+        });
+    }
+
+    private static Origin second(Origin first) {
+        return first instanceof Origin.Keyed keyed
+                ? new Origin.Keyed(
+                        "bytes-" + ByteString.encodeUtf8(keyed.key()).sha256().hex())
+                : first;
+    }
+
+    private ApiResponse response(ApiRequest request, List<Step> steps, StoreTransactionResult result, Applied applied) {
         if (result.outcome() != StoreTransactionResult.Outcome.DONE) {
-            return refusal(result, writes.members());
+            Optional<Item> binary = result.items().stream()
+                    .filter(item -> item.value().filter(Content::isBinary).isPresent())
+                    .findFirst();
+            return binary.isPresent() && !request.has(Parameter.BINARY)
+                    ? StoreHandlers.notText(binary.get().key(), writes.members())
+                    : refusal(result, writes.members());
         }
         if (result.items().size() != steps.size()) {
             throw new IllegalArgumentException("this is the result of another transaction");
@@ -61,18 +92,22 @@ final class TransactionHandlers {
 
     private static JsonBuilder describe(Step step, Item item) {
         return switch (step.action()) {
-            case GET -> found(item);
+            case GET, GET_BYTES -> found(item);
             case DELETE -> new JsonBuilder().put("key", item.key()).put("deleted", item.version() > 0);
+            case DELETE_PREFIX ->
+                new JsonBuilder()
+                        .put("key", item.key())
+                        .put("deleted", item.version() > 0)
+                        .put("count", item.version());
             case SET, APPEND -> new JsonBuilder().put("key", item.key()).put("version", item.version());
         };
     }
 
     /** Describes a key, with its value and version if it has any. */
     private static JsonBuilder found(Item item) {
-        return new JsonBuilder()
-                .put("key", item.key())
-                .putIf(item.text().isPresent(), "value", item.text())
-                .putIf(item.version() > 0, "version", item.version());
+        JsonBuilder json = new JsonBuilder().put("key", item.key());
+        item.value().ifPresent(value -> json.add(value::writeField));
+        return json.putIf(item.version() > 0, "version", item.version());
     }
 
     /** Returns the error response for a transaction that was not executed. */
@@ -84,6 +119,7 @@ final class TransactionHandlers {
                         "the lease of the key '" + items.get(0).key() + "' does not exist, or has ended; nothing was"
                                 + " changed",
                         members);
+            case NOT_TEXT -> StoreHandlers.notText(items.get(0).key(), members);
             case TOO_LARGE ->
                 Problem.TOO_LARGE.response(
                         "the values to read have more than 1 MiB together; nothing was changed. Read them one by one",

@@ -17,6 +17,8 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Reply;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route for watches, which streams changes to clients. Each node serves it from its own state, and forwards
@@ -39,6 +42,25 @@ final class WatchHandlers {
 
     /** A long poll returns further pages of the history only while its keys and values are shorter than this. */
     private static final int POLL_CHARS = 64 << 10;
+
+    /** @param value null if the key was removed */
+    private record Change(long index, String key, @Nullable Content value) {
+        boolean isBinary() {
+            return value != null && value.isBinary();
+        }
+
+        JsonBuilder describe() {
+            JsonBuilder json = new JsonBuilder().put("index", index).put("key", key);
+            return value == null ? json.put("deleted", true) : json.add(value::writeField);
+        }
+    }
+
+    /** The changes up to an index, or {@link ChangeHistory#FORGOTTEN}. */
+    private record Changes(List<Change> all, long index, int characters) {
+        Optional<Change> firstBinary() {
+            return all.stream().filter(Change::isBinary).findFirst();
+        }
+    }
 
     private final MembershipView members;
     private final Gateway gateway;
@@ -62,6 +84,7 @@ final class WatchHandlers {
                 Parameter.PREFIX,
                 Parameter.FROM,
                 Parameter.WAIT,
+                Parameter.BINARY,
                 Parameter.LAST_EVENT_ID));
     }
 
@@ -109,10 +132,17 @@ final class WatchHandlers {
             return completedFuture(forgotten(from));
         }
         Optional<Duration> wait = LongPoll.waitOf(request);
-        if (wait.isEmpty()) {
-            return completedFuture(ServerSentEventStream.response(client -> watches.add(client, scope, from)));
-        }
+        boolean takesBinary = request.has(Parameter.BINARY);
         Executor background = gateway.node().background();
+        if (wait.isEmpty()) {
+            ApiResponse stream =
+                    ServerSentEventStream.response(client -> watches.add(client, scope, from, takesBinary));
+            if (takesBinary || from >= history.lastIndex()) {
+                return completedFuture(stream);
+            }
+            return CompletableFuture.supplyAsync(() -> read(scope, from, 1), background)
+                    .thenCompose(next -> refusal(next).orElseGet(() -> completedFuture(stream)));
+        }
         CompletableFuture<Void> change =
                 Timer.OF_NODES.completeAfter(wait.get(), watches.whenChanged(scope, from), () -> null, background);
         // The read keeps a node that is cut off from reporting that nothing has changed.
@@ -120,27 +150,58 @@ final class WatchHandlers {
                 request,
                 members,
                 change,
-                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> changes(scope, from), background)));
+                () -> afterRead(now -> CompletableFuture.supplyAsync(() -> read(scope, from, POLL_CHARS), background)
+                        .thenCompose(changes -> polled(changes, from, takesBinary))));
     }
 
-    /** Returns the response to a long poll. */
-    private ApiResponse changes(WatchScope scope, long from) {
-        List<JsonBuilder> changes = new ArrayList<>();
-        AtomicInteger chars = new AtomicInteger();
+    /** Reads pages of the history until their keys and values have this length. */
+    private Changes read(WatchScope scope, long from, int enoughCharacters) {
+        List<Change> changes = new ArrayList<>();
+        AtomicInteger characters = new AtomicInteger();
         long last = history.lastIndex();
         long next = from;
-        while (next < last && chars.get() < POLL_CHARS) {
+        while (next != ChangeHistory.FORGOTTEN && next < last && characters.get() < enoughCharacters) {
             next = history.read(next, last, scope::covers, (index, key, value) -> {
-                chars.addAndGet(key.length() + (value == null ? 0 : value.length()));
-                JsonBuilder change = new JsonBuilder().put("index", index).put("key", key);
-                changes.add(value == null ? change.put("deleted", true) : change.put("value", value));
+                characters.addAndGet(key.length() + (value == null ? 0 : value.length()));
+                changes.add(new Change(index, key, value));
             });
-            if (next == ChangeHistory.FORGOTTEN) {
-                return forgotten(from);
-            }
         }
-        gateway.requireMemoryFor(chars.get());
-        return new JsonBuilder().put("index", next).put("changes", changes).response();
+        return new Changes(changes, next, characters.get());
+    }
+
+    /** Returns the response to a long poll. A reader of text gets the changes before the first binary value. */
+    private CompletableFuture<ApiResponse> polled(Changes changes, long from, boolean takesBinary) {
+        if (changes.index == ChangeHistory.FORGOTTEN) {
+            return completedFuture(forgotten(from));
+        }
+        Optional<Change> binary = takesBinary ? Optional.empty() : changes.firstBinary();
+        long index = binary.map(change -> change.index - 1).orElse(changes.index);
+        gateway.requireMemoryFor(changes.characters);
+        List<JsonBuilder> shown = changes.all.stream()
+                .filter(change -> change.index <= index)
+                .map(Change::describe)
+                .toList();
+        return binary.flatMap(any -> refusal(changes))
+                .orElseGet(() -> completedFuture(new JsonBuilder()
+                        .put("index", index)
+                        .put("changes", shown)
+                        .response()));
+    }
+
+    /**
+     * Refuses a reader of text whose next event has a binary value. Once the key has no such value, the reader is sent to read the keys
+     * again. Otherwise it would be refused for as long as the history has that event.
+     */
+    private Optional<CompletableFuture<ApiResponse>> refusal(Changes next) {
+        return next.firstBinary()
+                .filter(binary -> binary.index == next.all.get(0).index)
+                .map(binary -> gateway.read(() -> gateway.node()
+                        .calls()
+                        .read(Query.get(binary.key), Consistency.STALE, 0)
+                        .thenApply(now -> StoreHandlers.isBinary(Reply.decode(now.result()))
+                                ? StoreHandlers.notText(binary.key, members)
+                                : gone("the key '" + binary.key + "' had a binary value at index " + binary.index
+                                        + ", which only a watch with binary=true gets"))));
     }
 
     private ApiResponse forgotten(long from) {

@@ -4,7 +4,7 @@ import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.TokenRole;
-import io.raftlite.node.kv.Command;
+import io.raftlite.node.kv.StoreTransaction;
 
 /**
  * What a client watches.
@@ -24,29 +24,14 @@ record WatchScope(String text, boolean isPrefix) {
         }
         AccessRights rights = request.sender().rights();
         if (isPrefix) {
-            String prefix = prefix(request);
+            String prefix = request.parameter(Parameter.PREFIX).orElse("");
             StorePermissions.requireListing(rights, prefix, "");
             return new WatchScope(prefix, true);
         }
-        String key = Command.requireKey(request.parameter(Parameter.KEY).orElse(""));
+        String key =
+                StoreTransaction.requireKey(request.parameter(Parameter.KEY).orElse(""));
         rights.requireKey(TokenRole.READ, key);
         return new WatchScope(key, false);
-    }
-
-    /**
-     * Returns the parameter {@code prefix}.
-     *
-     * @throws IllegalArgumentException if it has a space that may have been a plus: form encoding writes spaces so, and
-     *     no key has one
-     */
-    static String prefix(ApiRequest request) {
-        String prefix = request.parameter(Parameter.PREFIX).orElse("");
-        if (prefix.contains(" ") && request.pathAndQuery().contains("+")) {
-            throw new IllegalArgumentException(
-                    "a + in the query stands for a blank, which no key has; for a plus, write %2B: prefix="
-                            + prefix.replace(" ", "%2B"));
-        }
-        return prefix;
     }
 
     boolean covers(String key) {

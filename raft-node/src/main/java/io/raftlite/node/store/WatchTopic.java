@@ -1,6 +1,7 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.ServerSentEventStream;
+import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchTopic {
     /** A request that waits for the first change after an index, or for the first deletion. */
     record Waiter(long after, boolean needsDeletion, CompletableFuture<Void> done) {
-        boolean isMetBy(long index, @Nullable String value) {
+        boolean isMetBy(long index, @Nullable Content value) {
             return index > after && (value == null || !needsDeletion);
         }
     }
@@ -25,6 +26,9 @@ final class WatchTopic {
     private final Set<ServerSentEventStream> watchers = new LinkedHashSet<>();
     /** The watchers that get each event when it happens. The others read the history at their own pace. */
     private final Set<ServerSentEventStream> live = new LinkedHashSet<>();
+
+    /** The watchers that have not asked for binary values. */
+    private final Set<ServerSentEventStream> textOnly = new LinkedHashSet<>();
 
     private final Set<Waiter> waiters = new LinkedHashSet<>();
 
@@ -46,6 +50,10 @@ final class WatchTopic {
         return live;
     }
 
+    Set<ServerSentEventStream> textOnly() {
+        return textOnly;
+    }
+
     Set<Waiter> waiters() {
         return waiters;
     }
@@ -55,7 +63,7 @@ final class WatchTopic {
     }
 
     /** Takes a change, which is sent with the next call of {@link #send}. */
-    void changed(long index, String key, @Nullable String value) {
+    void changed(long index, String key, @Nullable Content value) {
         if (!watchers.isEmpty()) {
             news.changed(index, key, value);
         }
@@ -64,7 +72,7 @@ final class WatchTopic {
         }
     }
 
-    private void completeWaiters(long index, @Nullable String value) {
+    private void completeWaiters(long index, @Nullable Content value) {
         List<Waiter> over =
                 waiters.stream().filter(waiter -> waiter.isMetBy(index, value)).toList();
         over.forEach(waiters::remove);
@@ -105,7 +113,7 @@ final class WatchTopic {
      *
      * @param queueBytes how many bytes may be queued for a client before it counts as slow
      * @param sending sends a message to several clients
-     * @return the slow watchers: they got nothing, and are no longer live
+     * @return the watchers that are slow, or must not get a binary value: they got nothing, and are no longer live
      */
     List<ServerSentEventStream> send(
             int queueBytes, BiConsumer<Collection<ServerSentEventStream>, ByteBuffer> sending) {
@@ -113,7 +121,8 @@ final class WatchTopic {
             return List.of();
         }
         List<ServerSentEventStream> slow = live.stream()
-                .filter(watcher -> watcher.waitingBytes() > queueBytes)
+                .filter(watcher ->
+                        watcher.waitingBytes() > queueBytes || (news.hasBinary() && textOnly.contains(watcher)))
                 .toList();
         slow.forEach(live::remove);
         sending.accept(live, news.take());

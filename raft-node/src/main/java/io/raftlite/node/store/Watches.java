@@ -5,6 +5,7 @@ import io.raftlite.common.Timer;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.http.ServerSentEventStream;
 import io.raftlite.node.kv.Query;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -144,17 +145,18 @@ final class Watches implements ChangeHistory.Listener {
      * Streams changes to a client, until it disconnects or the node stops.
      *
      * @param from the last index that the client knows, which this node has applied
+     * @param takesBinary if false, the stream ends before a binary value
      */
-    void add(ServerSentEventStream client, WatchScope scope, long from) {
+    void add(ServerSentEventStream client, WatchScope scope, long from, boolean takesBinary) {
         addToCount(1);
         client.whenOver(() -> {
             addToCount(-1);
             run(() -> leave(client, scope));
         });
-        run(() -> begin(client, scope, from));
+        run(() -> begin(client, scope, from, takesBinary));
     }
 
-    private void begin(ServerSentEventStream client, WatchScope scope, long from) {
+    private void begin(ServerSentEventStream client, WatchScope scope, long from, boolean takesBinary) {
         if (isClosed) {
             client.end();
         }
@@ -164,6 +166,9 @@ final class Watches implements ChangeHistory.Listener {
         publish();
         WatchTopic topic = topics.open(scope);
         topic.watchers().add(client);
+        if (!takesBinary) {
+            topic.textOnly().add(client);
+        }
         if (progress == null) {
             budget.watched(true);
             progress = Timer.OF_NODES.every(Duration.ofMillis(progressMillis), () -> run(this::confirm));
@@ -176,6 +181,7 @@ final class Watches implements ChangeHistory.Listener {
         WatchTopic topic = topics.open(scope);
         topic.watchers().remove(client);
         topic.live().remove(client);
+        topic.textOnly().remove(client);
         topics.closeUnused(scope);
         if (topics.isEmpty() && progress != null) {
             progress.cancel(false);
@@ -197,6 +203,12 @@ final class Watches implements ChangeHistory.Listener {
         WatchEventEncoder missed = new WatchEventEncoder();
         long next = history.read(after, publishedIndex, topic.scope()::covers, missed);
         if (next == ChangeHistory.FORGOTTEN) {
+            client.end();
+            return;
+        }
+        if (missed.hasBinary() && topic.textOnly().contains(client)) {
+            sends(missed.length());
+            client.send(missed.takeUntilBinary());
             client.end();
             return;
         }
@@ -343,7 +355,7 @@ final class Watches implements ChangeHistory.Listener {
         });
     }
 
-    private void note(long index, String key, @Nullable String value) {
+    private void note(long index, String key, @Nullable Content value) {
         topics.forEachOf(key, topic -> {
             topic.changed(index, key, value);
             changed.add(topic);

@@ -101,6 +101,8 @@ class KeyValueMachineTest {
     void the_snapshot_after_each_kind_of_command_can_be_read(CommandKind kind) throws IOException {
         ByteBuffer command =
                 switch (kind) {
+                    case EXTENDED_TRANSACTION ->
+                        StoreTransaction.Step.set("a b", "1").command();
                     case TRANSACTION -> new StoreTransaction(List.of(), List.of()).encoded();
                     case OPEN_LEASE -> LeaseCommand.open(7, 60_000);
                     case RENEW_LEASES -> LeaseCommand.renew(List.of(7L));
@@ -117,8 +119,8 @@ class KeyValueMachineTest {
         restored.restore(new ByteArrayInputStream(bytes.toByteArray()));
 
         assertThat(restored.level()).isEqualTo(machine.level());
-        assertThat(CommandKind.versionNeededBy(command)).isEqualTo(3);
-        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 3, false));
+        assertThat(CommandKind.versionNeededBy(command)).isEqualTo(kind == CommandKind.EXTENDED_TRANSACTION ? 4 : 3);
+        assertThat(CommandKind.VERSIONS).isEqualTo(new Versions(3, 4, false));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.raftlite.node.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -82,7 +83,7 @@ class StoreFormatTest {
 
     private static byte[] bytes(Iterable<byte[]> items, long count) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StoreFormat.write(items, count, new DataOutputStream(out));
+        StoreFormat.write(items, new Header(count, false), new DataOutputStream(out));
         return out.toByteArray();
     }
 

@@ -3,6 +3,8 @@ package io.raftlite.node.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftlite.protocol.Content;
+import io.raftlite.protocol.StoreBackup.Header;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -22,11 +24,11 @@ class StoreReplacementTest {
     @BeforeEach
     void fill() {
         keys.leases().open(LEASE, 1000, 0);
-        keys.put(1, "changed", "old", 0);
-        keys.put(1, "gone", "old", 0);
-        keys.put(1, "lock", "x".repeat(1000), LEASE);
-        keys.put(1, "same", "same", 0);
-        keys.put(1, "taken", "old", LEASE);
+        keys.put(1, "changed", Content.of("old"), 0);
+        keys.put(1, "gone", Content.of("old"), 0);
+        keys.put(1, "lock", Content.of("x".repeat(1000)), LEASE);
+        keys.put(1, "same", Content.of("same"), 0);
+        keys.put(1, "taken", Content.of("old"), LEASE);
         changes.clear();
     }
 
@@ -36,7 +38,7 @@ class StoreReplacementTest {
             values.put(PackedItem.of(pairs[i], new Value(pairs[i + 1], 99)));
         }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        StoreFormat.write(values, values.size(), new DataOutputStream(out));
+        StoreFormat.write(values, new Header(values.size(), false), new DataOutputStream(out));
         return out.toByteArray();
     }
 
@@ -101,10 +103,11 @@ class StoreReplacementTest {
         Keyspace.Captured captured = keys.capture();
         replace(false, 9000, backup());
 
-        keys.change(6, "lock", "y".repeat(1000), LEASE);
+        keys.change(6, "lock", Content.of("y".repeat(1000)), LEASE);
 
-        assertThat(PackedItem.text(
-                        captured.items().from(PackedItem.probe("lock")).next()))
+        assertThat(PackedItem.content(
+                                captured.items().from(PackedItem.probe("lock")).next())
+                        .text())
                 .startsWith("x");
     }
 }

@@ -1,5 +1,6 @@
 package io.raftlite.node.kv;
 
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Snapshot;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +18,7 @@ final class TestStore implements ChangeListener {
     private long lastIndex;
 
     @Override
-    public void changed(long index, String key, @Nullable String value) {
+    public void changed(long index, String key, @Nullable Content value) {
         changes.add(index + " " + key + (value == null ? " is gone" : "=" + value));
     }
 

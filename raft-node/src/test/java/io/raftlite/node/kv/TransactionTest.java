@@ -9,6 +9,7 @@ import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult.Item;
 import io.raftlite.node.kv.StoreTransactionResult.Outcome;
+import io.raftlite.protocol.Content;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -61,13 +62,13 @@ class TransactionTest {
     void versions_are_compared_with_several_and_excluded() {
         store.type(0, "SET a=1");
 
-        assertThat(outcome(new Condition("a", StoreTransaction.Test.VERSION, "", List.of(7L, 1L))))
+        assertThat(outcome(new Condition("a", StoreTransaction.Test.VERSION, Content.EMPTY, List.of(7L, 1L))))
                 .isEqualTo(Outcome.DONE);
-        assertThat(outcome(new Condition("a", StoreTransaction.Test.VERSION, "", List.of())))
+        assertThat(outcome(new Condition("a", StoreTransaction.Test.VERSION, Content.EMPTY, List.of())))
                 .isEqualTo(Outcome.COMPARE_FAILED);
-        assertThat(outcome(new Condition("a", StoreTransaction.Test.OTHER_VERSION, "", List.of(0L))))
+        assertThat(outcome(new Condition("a", StoreTransaction.Test.OTHER_VERSION, Content.EMPTY, List.of(0L))))
                 .isEqualTo(Outcome.DONE);
-        assertThat(outcome(new Condition("a", StoreTransaction.Test.OTHER_VERSION, "", List.of(0L, 1L))))
+        assertThat(outcome(new Condition("a", StoreTransaction.Test.OTHER_VERSION, Content.EMPTY, List.of(0L, 1L))))
                 .isEqualTo(Outcome.COMPARE_FAILED);
     }
 
@@ -169,7 +170,7 @@ class TransactionTest {
         StoreTransaction transaction = new StoreTransaction(
                 List.of(
                         Condition.ofValue("ä", "ö"),
-                        new Condition("b", StoreTransaction.Test.OTHER_VERSION, "", List.of(3L))),
+                        new Condition("b", StoreTransaction.Test.OTHER_VERSION, Content.EMPTY, List.of(3L))),
                 List.of(
                         Step.get("a"),
                         new Step(Action.SET, "k", "v", 0, 5_000),
@@ -180,7 +181,7 @@ class TransactionTest {
 
     @Test
     void what_can_never_be_applied_is_refused() {
-        refuse("a key is one word without '=': 'a b' is not", Step.get("a b"));
+        refuse("a key cannot be empty", Step.get(""));
         refuse("a lease and a time to live", new Step(Action.SET, "a", "", 1, 1_000));
         refuse("between 1s and 365d, not 999ms", new Step(Action.SET, "a", "", 0, 999));
         refuse("one key to 'q/'", append("q/"), append("q/"));
@@ -217,7 +218,7 @@ class TransactionTest {
     }
 
     private static Item item(String key, long version, String text) {
-        return new Item(key, version, Optional.of(text));
+        return new Item(key, version, Optional.of(Content.of(text)));
     }
 
     /** Members of release 1.0 check the condition themselves, and log the change alone, or a query if it does not hold. */

@@ -37,7 +37,7 @@ final class TreeCheck {
             }
             if (node.isLeaf()) {
                 keys.add(PackedItem.key(item));
-                footprint += MemoryFootprint.ofKey(PackedItem.key(item)) + MemoryFootprint.of(PackedItem.text(item));
+                footprint += MemoryFootprint.ofKey(PackedItem.key(item)) + MemoryFootprint.of(PackedItem.content(item));
             } else {
                 int below = heightOfChild(node, slot);
                 assertThat(below).isEqualTo(slot == 0 ? below : height - 1);

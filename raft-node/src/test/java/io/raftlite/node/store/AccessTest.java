@@ -315,6 +315,11 @@ class AccessTest {
         "app, '', get|other, 403 forbidden",
         "app, '', delete|other, 403 forbidden",
         "app, '', append|app, 403 forbidden",
+        "app, '', deletePrefix|app/gone/, 200",
+        "app, '', deletePrefix|app, 403 forbidden",
+        "two, '', deletePrefix|shared/, 403 forbidden",
+        "read, '', deletePrefix|other, 403 forbidden",
+        "app, '', set|other key, 403 forbidden",
         "read, other, get|other, 200",
         "two, shared/none, set|app/t, 200",
         "two, shared/none, set|shared/t, 403 forbidden",
@@ -406,6 +411,22 @@ class AccessTest {
 
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.body()).doesNotContain("no part");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"export, 403", "export?prefix=app, 403", "export?prefix=app/, 200", "kv?count&prefix=app, 403"})
+    void an_export_and_a_count_stay_within_the_prefix(String path, int status) throws Exception {
+        for (RaftNode node : List.of(leader, follower)) {
+            assertThat(send(node, "app", "GET", "/api/v1/" + path, "").statusCode())
+                    .isEqualTo(status);
+        }
+    }
+
+    @Test
+    void a_token_with_a_prefix_cannot_delete_every_key() throws Exception {
+        String all = "{\"then\":[{\"deletePrefix\":\"\",\"all\":true}]}";
+
+        assertThat(outcome(send(leader, "app", "POST", "/api/v1/txn", all))).isEqualTo("403 forbidden");
     }
 
     @Test

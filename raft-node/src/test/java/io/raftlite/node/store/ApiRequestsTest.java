@@ -60,15 +60,17 @@ class ApiRequestsTest {
         assertThat(cluster.send("GET", "/api/v1/kv/" + part, "").statusCode()).isEqualTo(200);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"/api/v1/kv?prefix=a+b", "/api/v1/watch?prefix=a+b"})
-    void a_plus_in_a_prefix_is_refused_with_the_way_to_write_it(String path) throws Exception {
-        HttpResponse<String> response = cluster.send("GET", path, "");
+    @Test
+    void a_plus_in_a_prefix_is_a_space() throws Exception {
+        cluster.send("PUT", "/api/v1/kv/p%20q", "space");
+        cluster.send("PUT", "/api/v1/kv/p+q", "plus");
 
-        assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(response.body()).contains("write %2B: prefix=a%2Bb");
-        assertThat(cluster.send("GET", "/api/v1/kv?prefix=a%2Bb", "").statusCode())
-                .isEqualTo(200);
+        assertThat(cluster.send("GET", "/api/v1/kv?prefix=p+q", "").body())
+                .contains("space")
+                .doesNotContain("plus");
+        assertThat(cluster.send("GET", "/api/v1/kv?prefix=p%2Bq", "").body())
+                .contains("plus")
+                .doesNotContain("space");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.node.kv.ChangeListener;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,13 +29,13 @@ class ChangeHistoryTest {
         private final List<String> texts = new ArrayList<>();
 
         @Override
-        public void changed(long index, String key, @Nullable String value) {
+        public void changed(long index, String key, @Nullable Content value) {
             texts.add(index + " " + key + (value == null ? " gone" : "=" + value));
         }
     }
 
     private void set(long index, String key, @Nullable String value) {
-        history.changed(index, key, value);
+        history.changed(index, key, value == null ? null : Content.of(value));
         history.applied(index);
     }
 
@@ -59,7 +60,7 @@ class ChangeHistoryTest {
     @Test
     void a_reader_continues_after_any_index_with_nothing_missing_and_nothing_twice() {
         set(2, "a", "1");
-        history.changed(4, "b", "ü€😀");
+        history.changed(4, "b", Content.of("ü€😀"));
         history.changed(4, "a", null);
         history.applied(4);
         history.applied(5);
@@ -96,11 +97,11 @@ class ChangeHistoryTest {
     @Test
     void changes_of_a_command_cannot_be_read_before_all_of_them_are_there() {
         set(1, "a", "1");
-        history.changed(2, "b", "2");
+        history.changed(2, "b", Content.of("2"));
 
         assertThat(after(0)).containsExactly("1 a=1");
 
-        history.changed(2, "c", "3");
+        history.changed(2, "c", Content.of("3"));
         history.applied(2);
 
         assertThat(after(1)).containsExactly("2 b=2", "2 c=3");
@@ -199,8 +200,8 @@ class ChangeHistoryTest {
         ChangeHistory shared = new ChangeHistory(new HistoryBudget(limitBytes, 10_000));
         Thread writer = new Thread(() -> {
             for (long index = 1; index <= count; index++) {
-                shared.changed(index, "first", "" + index);
-                shared.changed(index, "second", "" + index);
+                shared.changed(index, "first", Content.of("" + index));
+                shared.changed(index, "second", Content.of("" + index));
                 shared.applied(index);
             }
         });
@@ -211,7 +212,7 @@ class ChangeHistoryTest {
         ChangeListener reader = (index, key, value) -> {
             assertThat(index).isEqualTo(next[0] / 2);
             assertThat(key).isEqualTo(next[0] % 2 == 0 ? "first" : "second");
-            assertThat(value).isEqualTo("" + index);
+            assertThat(value).hasToString("" + index);
             next[0]++;
         };
         long passed = 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.Command;
+import io.raftlite.replica.Applied;
 import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -35,7 +36,9 @@ class ClientQuotasTest {
     private ClientQuotas measured(AccessRights... clients) {
         machine.capacity().limitOfOthers(LIMIT);
         ClientQuotas shares = new ClientQuotas(
-                machine, query -> CompletableFuture.completedFuture(machine.query(0, query)), Runnable::run);
+                machine,
+                query -> CompletableFuture.completedFuture(new Applied(machine.query(0, query), 1, 1)),
+                Runnable::run);
         for (AccessRights client : clients) {
             assertThat(shares.isUsedUp(client, bytes("SET a/2=x"))).isFalse();
         }

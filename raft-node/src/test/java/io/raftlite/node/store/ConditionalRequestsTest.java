@@ -193,7 +193,7 @@ class ConditionalRequestsTest {
         assertThat(ApiResponses.problem(compareAndSet(node, create))).isEqualTo("412 compare-failed");
         assertThat(send(node, "GET", "text?raw", "").body()).isEmpty();
         assertThat(send(node, "DELETE", "text", "").statusCode()).isEqualTo(200);
-        assertThat(ApiResponses.problem(compareAndSet(node, "{\"key\":\"a b\",\"value\":\"\"}")))
+        assertThat(ApiResponses.problem(compareAndSet(node, "{\"key\":\"\",\"value\":\"\"}")))
                 .isEqualTo("400 malformed");
     }
 

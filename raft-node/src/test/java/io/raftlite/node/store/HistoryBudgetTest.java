@@ -2,6 +2,7 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.protocol.Content;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ class HistoryBudgetTest {
     private static void write(ChangeHistory history, int commands) {
         for (int i = 0; i < commands; i++) {
             long index = history.lastIndex() + 1;
-            history.changed(index, "k", VALUE);
+            history.changed(index, "k", Content.of(VALUE));
             history.applied(index);
         }
     }
@@ -87,8 +88,8 @@ class HistoryBudgetTest {
 
     private static void writeAndRead(ChangeHistory history, String own) {
         for (long index = 1; index <= 30_000; index++) {
-            history.changed(index, own, own + index);
-            history.changed(index, own, own + index);
+            history.changed(index, own, Content.of(own + index));
+            history.changed(index, own, Content.of(own + index));
             history.applied(index);
             long unused = history.read(history.oldest(), index, key -> true, (at, key, value) -> assertThat(value)
                     .isEqualTo(own + at));

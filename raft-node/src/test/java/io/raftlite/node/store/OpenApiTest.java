@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,10 @@ class OpenApiTest {
         Map<String, List<String>> documented = new TreeMap<>();
         forEachOperation(api.document, (name, operation) -> withPlainTextForm(name)
                 .forEach(form -> documented.put(form, queryOf(operation))));
+        // JSON needs no parameter for bytes, so only the description of the body names that of PUT.
+        documented.computeIfPresent(
+                "PUT /api/v1/kv/{key}", (name, query) -> Stream.concat(query.stream(), Stream.of("binary boolean"))
+                        .toList());
 
         for (Route route : api.routes) {
             String name = route.method() + " " + route.path();

@@ -8,6 +8,8 @@ import io.raftlite.RaftException;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.kv.Load;
+import io.raftlite.node.kv.StoreTransaction.Action;
+import io.raftlite.node.kv.StoreTransaction.Step;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -36,6 +38,11 @@ class StoreCapacityTest {
             assertThatCode(() -> capacity.requireCapacity(command(other))).doesNotThrowAnyException();
         }
         assertThatCode(() -> capacity.requireCapacity(Load.end(1, 0))).doesNotThrowAnyException();
+        assertThatCode(() -> capacity.requireCapacity(
+                        Step.of(Action.DELETE_PREFIX, "a").command()))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> capacity.requireCapacity(Step.set("a b", "1").command()))
+                .isInstanceOf(RaftException.Overloaded.class);
     }
 
     @Test

@@ -14,12 +14,12 @@ class StoreMachineTest {
     /** After an {@link IOException}, the member would continue with its old keys. */
     @Test
     void a_member_halts_at_a_backup_whose_format_only_the_sender_knows() {
-        byte[] newer = {'R', 'L', 'K', 'V', 2};
+        byte[] newer = {'R', 'L', 'K', 'V', 3};
 
         assertThatThrownBy(() -> machine.replace(
                         new ApplyContext(1, 0, 3),
                         () -> StoreReplacement.content(false, 1000, new ByteArrayInputStream(newer))))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("format 2");
+                .hasMessageContaining("format 3");
     }
 }

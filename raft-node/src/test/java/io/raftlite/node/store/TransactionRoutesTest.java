@@ -109,13 +109,13 @@ class TransactionRoutesTest {
             value = {
                 "{} | a transaction needs a step under \"then\"",
                 "{'then':[{'set':'a'}]} | the field \"value\" is missing",
-                "{'then':[{'set':'a','get':'b','value':''}]} | a step has exactly one of [append, delete, get, set],"
-                        + " not [get, set]",
+                "{'then':[{'set':'a','get':'b','value':''}]} | a step has exactly one of [append, delete, deletePrefix,"
+                        + " get, set], not [get, set]",
                 "{'then':[{'get':'b','value':''}]} | the field \"value\" does not go with \"get\"",
-                "{'if':[{'key':'a'}],'then':[{'get':'b'}]} | needs exactly one of \"value\", \"version\" and"
-                        + " \"absent\":true",
+                "{'if':[{'key':'a'}],'then':[{'get':'b'}]} | needs exactly one of \"value\", \"base64\","
+                        + " \"version\" and \"absent\":true",
                 "{'if':[{'key':'a','absent':false}],'then':[{'get':'b'}]} | \"absent\" can only be true",
-                "{'then':[{'set':'a b','value':''}]} | a key is one word without '=': 'a b' is not",
+                "{'then':[{'set':'','value':''}]} | a key cannot be empty",
                 "{'then':[{'set':'a','value':'','ttl':'soon'}]} | ttl: 'soon' is not a duration like 100ms or 2s",
                 "{'then':[{'set':'a','value':'','ttl':'10ms'}]} | a time to live is between 1s and 365d, not 10ms",
                 "{'then':[{'set':'a','value':'','ttl':'0s'}]} | a time to live is between 1s and 365d, not 0ms",

@@ -259,7 +259,7 @@ class WatchTest {
 
     @Test
     void wrong_requests_are_refused() throws Exception {
-        for (String query : new String[] {"", "?key=a&prefix=b", "?key=", "?key=a%20b", "?key=a&from=x"}) {
+        for (String query : new String[] {"", "?key=a&prefix=b", "?key=", "?key=a&from=x"}) {
             assertThat(WatchStream.request(url, query, "").statusCode())
                     .as(query)
                     .isEqualTo(400);

@@ -138,7 +138,7 @@ class WatchesTest {
     /** Starts a server that responds to every request with the changes of a key. */
     private static Undertow serve(Watches watches, String key) {
         ApiResponse response =
-                ServerSentEventStream.response(client -> watches.add(client, new WatchScope(key, false), 1));
+                ServerSentEventStream.response(client -> watches.add(client, new WatchScope(key, false), 1, false));
         ApiResponse.Endless body = (ApiResponse.Endless) response.stream().orElseThrow();
         Undertow server = Undertow.builder()
                 .addHttpListener(0, "localhost")

@@ -3,6 +3,7 @@ package io.raftlite.node.store;
 import io.raftlite.node.http.MemoryBudgets;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.memory.MemoryPlan;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
@@ -73,7 +74,8 @@ public class SimulatedStore implements StateMachine {
                 after,
                 history.lastIndex(),
                 wanted,
-                (index, key, value) -> to.add(new Change(index, key, Optional.ofNullable(value))));
+                (index, key, value) ->
+                        to.add(new Change(index, key, Optional.ofNullable(value).map(Content::text))));
     }
 
     /**

@@ -1,0 +1,140 @@
+package io.raftlite.protocol;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.OptionalLong;
+
+/**
+ * Reads the keys in the backup of a store, without a node. The content of such a backup is a snapshot of the store. All numbers are
+ * big-endian:
+ *
+ * <pre>
+ *   the keys that do not expire:
+ *     4 bytes  "RLKV"
+ *     u8       format: 1 if all values are UTF-8, also those with a lease; else 2
+ *     u64      number of keys; for each, in their order:
+ *              u32 length of the key, the key in UTF-8, u32 length of the value, the value, u64 version
+ *   u64  the id of an unfinished load, and its keys in the same form
+ *   if there was a transaction or a lease:
+ *     u8   a level
+ *     u32  number of leases; for each: u64 id, u64 time to live, u64 log time of its end
+ *     u64  number of keys; for each: key, value and version as above, u64 lease
+ * </pre>
+ */
+public final class StoreBackup {
+    public static final int MAGIC = 0x524C4B56;
+    public static final int TEXT_FORMAT = 1;
+    public static final int BINARY_FORMAT = 2;
+
+    private static final int MAX_TEXT_BYTES = 16 << 20;
+
+    /** Receives the keys. */
+    public interface Sink {
+        void take(ExportWriter.Item item) throws IOException;
+    }
+
+    /** The start of a list of keys. */
+    public record Header(long keys, boolean hasBinary) {}
+
+    /** The leases by their ids. Two arrays take a fifth of a map's memory, and each key with a TTL has its own lease. */
+    private static final class Leases {
+        private final long[] ids;
+        private final long[] leftMillis;
+
+        Leases(DataInputStream in, long logTimeMillis) throws IOException {
+            int count = in.readInt();
+            long[] unsorted = new long[count];
+            long[] left = new long[count];
+            for (int i = 0; i < count; i++) {
+                unsorted[i] = in.readLong();
+                long ttlMillis = in.readLong();
+                left[i] = Math.max(0, Math.min(ttlMillis, in.readLong() - logTimeMillis));
+            }
+            this.ids = unsorted.clone();
+            this.leftMillis = new long[count];
+            Arrays.sort(ids);
+            for (int i = 0; i < count; i++) {
+                leftMillis[Arrays.binarySearch(ids, unsorted[i])] = left[i];
+            }
+        }
+
+        long leftMillis(long id) throws IOException {
+            int slot = Arrays.binarySearch(ids, id);
+            if (slot < 0) {
+                throw new IOException("a key belongs to a lease that does not exist");
+            }
+            return leftMillis[slot];
+        }
+    }
+
+    private StoreBackup() {}
+
+    /** Returns whether a verified file is the backup of a store, and not of another state machine. */
+    public static boolean isOfStore(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(BackupFormat.content(file))) {
+            return Arrays.equals(in.readNBytes(Integer.BYTES), "RLKV".getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+
+    /** Reads the keys of a verified file: first those that do not expire, then the others. Each part is sorted. */
+    public static void read(Path file, Sink sink) throws IOException {
+        long logTimeMillis = BackupFormat.header(file).logTimeMillis();
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(BackupFormat.content(file)))) {
+            readKeys(in, sink);
+            in.readLong();
+            readKeys(in, unfinished -> {});
+            if (in.read() < 0) {
+                return;
+            }
+            Leases leases = new Leases(in, logTimeMillis);
+            for (long left = in.readLong(); left > 0; left--) {
+                ExportWriter.Item item = readItem(in);
+                long lease = in.readLong();
+                sink.take(new ExportWriter.Item(
+                        item.key(), item.value(), OptionalLong.of(leases.leftMillis(lease)), lease > 0));
+            }
+        }
+    }
+
+    private static void readKeys(DataInputStream in, Sink sink) throws IOException {
+        for (long left = readHeader(in).keys; left > 0; left--) {
+            sink.take(readItem(in));
+        }
+    }
+
+    private static ExportWriter.Item readItem(DataInputStream in) throws IOException {
+        String key = new String(in.readNBytes(readLength(in)), StandardCharsets.UTF_8);
+        Content value = Content.of(in.readNBytes(readLength(in)));
+        in.readLong();
+        return new ExportWriter.Item(key, value, OptionalLong.empty(), false);
+    }
+
+    public static Header readHeader(DataInputStream in) throws IOException {
+        if (in.readInt() != MAGIC) {
+            throw new IOException("this is not the state of a key-value store");
+        }
+        int format = in.readUnsignedByte();
+        if (format != TEXT_FORMAT && format != BINARY_FORMAT) {
+            throw new IOException("the store has the format " + format + ", this program supports only " + TEXT_FORMAT
+                    + " and " + BINARY_FORMAT + ": it was written by a newer version");
+        }
+        long count = in.readLong();
+        if (count < 0) {
+            throw new IOException("the store has an invalid number of keys: " + count);
+        }
+        return new Header(count, format == BINARY_FORMAT);
+    }
+
+    /** Reads the length of a key or a value. */
+    public static int readLength(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > MAX_TEXT_BYTES) {
+            throw new IOException("a text in the store has an invalid length: " + length);
+        }
+        return length;
+    }
+}

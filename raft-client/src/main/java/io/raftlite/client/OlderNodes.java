@@ -1,0 +1,52 @@
+package io.raftlite.client;
+
+import io.raftlite.client.RaftClientException.InvalidCommand;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.http.NodeResponse;
+import io.raftlite.client.http.StreamingCall;
+import io.raftlite.common.Durations;
+import io.raftlite.protocol.StatusResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Explains the responses of nodes before release 1.6 to what only later ones can do. */
+final class OlderNodes {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    private OlderNodes() {}
+
+    /** Checks that a listing repeats an option. An older node ignores it, and lists everything. */
+    static NodeResponse requireRepeated(String option, NodeResponse response) {
+        if (!response.json().has(option)) {
+            throw refusal(response.from().toString(), "unsupported");
+        }
+        return response;
+    }
+
+    /** Fails like a refused rise if a node is older. Such a node only says that a transaction for version 4 is malformed. */
+    static CompletableFuture<NodeResponse> explain(Throwable failure, ClientContext cluster) {
+        RaftClientException reason = ClientFutures.toClientException(failure);
+        if (!(reason instanceof InvalidCommand)) {
+            return CompletableFuture.failedFuture(reason);
+        }
+        Duration timeout = Durations.min(STATUS_TIMEOUT, cluster.timeout());
+        List<CompletableFuture<StatusResponse>> nodes = cluster.endpoints().all().stream()
+                .map(node -> StreamingCall.status(cluster.caller().get(node, StatusResponse.PATH, timeout)))
+                .toList();
+        return CompletableFuture.allOf(nodes.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(all -> CompletableFuture.failedFuture(nodes.stream()
+                        .map(CompletableFuture::join)
+                        .filter(node -> node.isFromNode() && node.versions().isEmpty())
+                        .<RaftClientException>map(node -> refusal(node.name(), "conflict"))
+                        .findFirst()
+                        .orElse(reason)));
+    }
+
+    private static Refused refusal(String node, String code) {
+        return new Refused(
+                node + " runs a release before 1.6, which cannot do this; nothing was done",
+                code,
+                "upgrade every member first");
+    }
+}

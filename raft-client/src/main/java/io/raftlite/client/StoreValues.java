@@ -1,0 +1,39 @@
+package io.raftlite.client;
+
+import com.google.gson.JsonObject;
+import io.raftlite.client.RaftClientException.Refused;
+import io.raftlite.client.text.Json;
+import io.raftlite.protocol.Content;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Reads values, which responses and the public records have as a text, or as base64 if they are binary. */
+final class StoreValues {
+    static final String NOT_TEXT = "not-text";
+
+    private StoreValues() {}
+
+    static boolean isBinary(JsonObject json) {
+        return Json.has(json, Content.BASE64_FIELD);
+    }
+
+    /** Returns the text or the base64 in an object; empty if it has no value. */
+    static Optional<String> of(JsonObject json) {
+        return Json.optional(json, isBinary(json) ? Content.BASE64_FIELD : Content.TEXT_FIELD);
+    }
+
+    static byte[] bytes(String value, boolean isBinary) {
+        return isBinary ? Base64.getDecoder().decode(value) : value.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Refuses to show a binary value to a reader of text. */
+    static void requireText(String key, boolean isBinary) {
+        if (isBinary) {
+            throw new Refused(
+                    "the value of the key '" + key + "' is binary, not text",
+                    NOT_TEXT,
+                    "read it with bytes() or getBytes()");
+        }
+    }
+}

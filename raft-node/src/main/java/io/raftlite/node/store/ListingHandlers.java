@@ -1,0 +1,139 @@
+package io.raftlite.node.store;
+
+import static io.raftlite.node.http.Parameter.AFTER_KEY;
+import static io.raftlite.node.http.Parameter.BINARY;
+import static io.raftlite.node.http.Parameter.CHILDREN;
+import static io.raftlite.node.http.Parameter.CONSISTENCY;
+import static io.raftlite.node.http.Parameter.COUNT;
+import static io.raftlite.node.http.Parameter.KEYS;
+import static io.raftlite.node.http.Parameter.LEASED;
+import static io.raftlite.node.http.Parameter.LIMIT;
+import static io.raftlite.node.http.Parameter.MIN_INDEX;
+import static io.raftlite.node.http.Parameter.PREFIX;
+
+import io.raftlite.node.api.Gateway;
+import io.raftlite.node.calls.Calls;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.JsonBuilder;
+import io.raftlite.node.http.Parameter;
+import io.raftlite.node.http.Permission;
+import io.raftlite.node.http.Route;
+import io.raftlite.node.kv.Listing;
+import io.raftlite.node.kv.Page;
+import io.raftlite.node.kv.Scan;
+import io.raftlite.node.kv.StoreView;
+import io.raftlite.protocol.ExportWriter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+
+/** The routes that read the keys with a prefix: page by page, or all at one index. */
+final class ListingHandlers {
+    private static final int DEFAULT_LIMIT = 100;
+
+    private static final Map<Parameter, Scan.Option> OPTIONS = Map.of(
+            LEASED, Scan.Option.LEASED,
+            CHILDREN, Scan.Option.CHILDREN,
+            KEYS, Scan.Option.KEYS,
+            COUNT, Scan.Option.COUNT);
+
+    private final Gateway gateway;
+    private final ViewRequests views;
+
+    ListingHandlers(Gateway gateway, ViewRequests views) {
+        this.gateway = gateway;
+        this.views = views;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                new Route(
+                        Permission.READ,
+                        "GET",
+                        "/api/v1/kv",
+                        this::list,
+                        PREFIX,
+                        AFTER_KEY,
+                        LIMIT,
+                        LEASED,
+                        CHILDREN,
+                        KEYS,
+                        COUNT,
+                        BINARY,
+                        CONSISTENCY,
+                        MIN_INDEX),
+                new Route(Permission.READ, "GET", ExportWriter.PATH, this::export, PREFIX));
+    }
+
+    private CompletableFuture<ApiResponse> list(ApiRequest request) {
+        Scan scan = new Scan(
+                request.parameter(PREFIX).orElse(""),
+                request.parameter(AFTER_KEY).orElse(""),
+                (int) request.number(LIMIT, DEFAULT_LIMIT, 1, Listing.MAX_ITEMS),
+                OPTIONS.entrySet().stream()
+                        .filter(option -> request.has(option.getKey()))
+                        .map(Map.Entry::getValue)
+                        .collect(Collectors.toSet()));
+        StorePermissions.requireListing(request.sender().rights(), scan.prefix(), scan.after());
+        return gateway.query(request, scan.encoded(), applied -> listed(request, Page.decode(applied.result())));
+    }
+
+    /** The response repeats the options, because a node of release 1.5 ignores them, and lists everything. */
+    private ApiResponse listed(ApiRequest request, Page page) {
+        List<Page.Item> items = page.items();
+        Optional<Page.Item> binary =
+                items.stream().filter(item -> item.value().isBinary()).findFirst();
+        if (binary.isPresent() && !request.has(BINARY)) {
+            return StoreHandlers.notText(binary.get().key(), gateway.members());
+        }
+        boolean hasValues = !request.has(KEYS);
+        return new JsonBuilder()
+                .put(
+                        "items",
+                        items.stream().map(item -> describe(item, hasValues)).toList())
+                .put("next", page.more() ? items.get(items.size() - 1).key() : null)
+                .putIf(request.has(CHILDREN), "children", true)
+                .putIf(request.has(KEYS), "keys", true)
+                .putIf(request.has(COUNT), "count", page.count())
+                .response();
+    }
+
+    static JsonBuilder describe(Page.Item item, boolean hasValue) {
+        JsonBuilder json = new JsonBuilder().put("key", item.key());
+        if (item.isFolder()) {
+            return json.put("folder", true);
+        }
+        return (hasValue ? json.add(item.value()::writeField) : json)
+                .put("version", item.version())
+                .add(item.stored()::writeExpiry);
+    }
+
+    private CompletableFuture<ApiResponse> export(ApiRequest request) {
+        String prefix = request.parameter(PREFIX).orElse("");
+        StorePermissions.requireListing(request.sender().rights(), prefix, "");
+        ApiResponse.OfAnyClient lines = out -> export(prefix, out);
+        return gateway.withLeader(
+                leading -> CompletableFuture.completedFuture(ApiResponse.stream(ExportWriter.CONTENT_TYPE, lines)));
+    }
+
+    /** Captures the store only now: nobody would close the view of a response that is refused before it is written. */
+    private void export(String prefix, OutputStream out) throws IOException {
+        ViewRequests.Captured captured;
+        try {
+            captured = views.capture(gateway.node().calls()::read).join();
+        } catch (CompletionException failure) {
+            throw Calls.reason(failure);
+        }
+        try (StoreView view = captured.view()) {
+            ExportWriter lines = new ExportWriter(out, prefix, captured.index());
+            view.export(prefix, lines);
+            lines.end();
+        }
+    }
+}
