@@ -9,6 +9,7 @@ import io.raftlite.protocol.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Explains the responses of nodes before release 1.6 to what only later ones can do. */
 final class OlderNodes {
@@ -31,7 +32,10 @@ final class OlderNodes {
             return CompletableFuture.failedFuture(reason);
         }
         Duration timeout = Durations.min(STATUS_TIMEOUT, cluster.timeout());
-        List<CompletableFuture<StatusResponse>> nodes = cluster.endpoints().all().stream()
+        // A new client may know the leader only from a redirect, and the other members not yet.
+        List<CompletableFuture<StatusResponse>> nodes = Stream.concat(
+                        cluster.endpoints().leader().stream(), cluster.endpoints().all().stream())
+                .distinct()
                 .map(node -> StreamingCall.status(cluster.caller().get(node, StatusResponse.PATH, timeout)))
                 .toList();
         return CompletableFuture.allOf(nodes.toArray(CompletableFuture<?>[]::new))
