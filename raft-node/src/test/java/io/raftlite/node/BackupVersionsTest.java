@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.node.backup.Backup;
+import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
@@ -135,7 +136,9 @@ class BackupVersionsTest {
         NodeConfig config = alone("A").build();
         try (RaftNode node = RaftNode.start(config)) {
             node.submit(ByteBuffer.wrap(new byte[] {'x'})).get(1, MINUTES);
-            assertThatThrownBy(() -> node.restore(backup(4, new byte[1]))).hasMessageContaining("has version 4");
+            int unknown = CommandKind.VERSIONS.latest() + 1;
+            assertThatThrownBy(() -> node.restore(backup(unknown, new byte[1])))
+                    .hasMessageContaining("has version " + unknown);
         }
 
         RaftNode.check(config);
