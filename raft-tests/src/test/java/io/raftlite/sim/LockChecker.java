@@ -47,7 +47,7 @@ final class LockChecker {
         }
         long waiter = Long.parseLong(change.key().substring(LockAttempt.QUEUE.length()));
         if (change.value().isPresent()) {
-            queue.put(waiter, change.value().get());
+            queue.put(waiter, change.value().get().text());
         } else {
             gone(attempts.get(queue.remove(waiter)));
         }

@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import io.raftlite.node.store.SimulatedStore;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.StateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -77,8 +78,9 @@ final class LockRun {
         }
         return new SimulatedStore(HISTORY_BYTES, changeLog) {
             @Override
-            public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-                return super.apply(index, cluster.world().now() / MILLI, command);
+            public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+                return super.apply(
+                        new ApplyContext(entry.index(), cluster.world().now() / MILLI, entry.version()), command);
             }
         };
     }

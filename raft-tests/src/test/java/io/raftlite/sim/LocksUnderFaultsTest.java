@@ -3,6 +3,8 @@ package io.raftlite.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,10 +15,10 @@ class LocksUnderFaultsTest {
     private static final long SEEDS = Long.getLong("raft.locks.seeds", 25);
 
     private static LockRun.Report run(boolean areClocksSteady, LockBug bug) {
-        LockRun.Report all = LockRun.Report.NONE;
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            all = all.plus(LockRun.of(seed, areClocksSteady, bug));
-        }
+        List<LockRun.Report> reports = new ArrayList<>();
+        new StoreSeeds(LocksUnderFaultsTest.class, SEEDS)
+                .forEach(seed -> reports.add(LockRun.of(seed, areClocksSteady, bug)));
+        LockRun.Report all = reports.stream().reduce(LockRun.Report.NONE, LockRun.Report::plus);
         System.out.println(all);
         return all;
     }
@@ -27,8 +29,10 @@ class LocksUnderFaultsTest {
         LockRun.Report report = run(true, LockBug.NONE);
 
         assertThat(report.mistaken()).isZero();
-        assertThat(report.holders()).isGreaterThan(10 * SEEDS);
-        assertThat(report.expired()).isGreaterThan(SEEDS);
+        if (StoreSeeds.ARE_FIXED) {
+            assertThat(report.holders()).isGreaterThan(10 * SEEDS);
+            assertThat(report.expired()).isGreaterThan(SEEDS);
+        }
     }
 
     @Test
@@ -36,8 +40,10 @@ class LocksUnderFaultsTest {
     void the_token_protects_a_resource_whatever_clocks_do() {
         LockRun.Report report = run(false, LockBug.NONE);
 
-        assertThat(report.mistaken()).isPositive();
-        assertThat(report.refused()).isPositive();
+        if (StoreSeeds.ARE_FIXED) {
+            assertThat(report.mistaken()).isPositive();
+            assertThat(report.refused()).isPositive();
+        }
     }
 
     @ParameterizedTest

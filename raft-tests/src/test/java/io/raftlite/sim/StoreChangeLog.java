@@ -1,41 +1,33 @@
 package io.raftlite.sim;
 
-import io.raftlite.node.kv.ChangeListener;
-import io.raftlite.node.kv.KeyValueMachine;
-import io.raftlite.node.kv.LeaseCommand;
+import io.raftlite.node.kv.Reply;
+import io.raftlite.node.kv.StoreTransactionResult;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
-import io.raftlite.protocol.Content;
+import io.raftlite.replica.ApplyContext;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each command of one cluster has changed. The checker's own replica applies a command as soon as it is committed,
- * before any server does; from then on, every server must change the same keys at the same index.
+ * What each command of one cluster has changed, by the {@link StoreModel}. The checker's own replica applies a command as soon as
+ * it is committed, before any server does; every server must then have the model's changes and results at the same index.
  */
 final class StoreChangeLog implements SimulatedStore.Listener {
-    /** @param expired how many of the changes are keys that expired */
-    private record CommandEffect(int expired, List<Change> changes) {}
+    /** @param changes in the order of the first replica: the model leaves the order of different keys open */
+    private record CommandEffect(StoreModel.Effect predicted, List<Change> changes) {}
 
     private final TreeMap<Long, CommandEffect> effects = new TreeMap<>();
     private final Consumer<Change> whenCommitted;
-    private List<Change> changes = new ArrayList<>();
 
-    private final KeyValueMachine model = new KeyValueMachine(new ChangeListener() {
-        @Override
-        public void changed(long index, String key, @Nullable Content value) {
-            changes.add(new Change(index, key, Optional.ofNullable(value).map(Content::text)));
-        }
-
-        @Override
-        public void replaced(long index) {}
-    });
+    /** A replica survives the exception of a query, so the next command reports it. */
+    private @Nullable SimulationException wrongQuery;
 
     StoreChangeLog() {
         this(change -> {});
@@ -47,25 +39,56 @@ final class StoreChangeLog implements SimulatedStore.Listener {
     }
 
     @Override
-    public void applied(long index, long timeMillis, ByteBuffer command, List<Change> seen) {
-        if (!effects.containsKey(index)) {
-            add(index, timeMillis, command);
+    public void applied(ApplyContext entry, ByteBuffer command, ByteBuffer result, List<Change> seen) {
+        if (wrongQuery != null) {
+            throw wrongQuery;
         }
-        List<Change> right = effects.get(index).changes;
+        long index = entry.index();
+        if (!effects.containsKey(index)) {
+            add(entry, command, seen);
+        }
+        CommandEffect right = effects.get(index);
         SafetyChecker.require(
-                seen.equals(right),
-                "a command changes the same keys everywhere: at index " + index + " it was " + seen + ", and not "
-                        + right);
+                seen.equals(right.changes),
+                () -> "a command changes the same keys everywhere: at index " + index + " it was " + seen + ", and not "
+                        + right.changes);
+        Record decoded = StoreTransactionResult.isTransactionResult(result)
+                ? StoreTransactionResult.decode(result)
+                : Reply.decode(result);
+        SafetyChecker.require(
+                decoded.equals(right.predicted.result()),
+                () -> "a command has the result of the model: at index " + index + " it was " + decoded + ", and not "
+                        + right.predicted.result());
     }
 
-    private void add(long index, long timeMillis, ByteBuffer command) {
-        changes = new ArrayList<>();
-        // First apply an empty command at the same time: the keys that it changes have expired.
-        var unusedResult = model.apply(index, timeMillis, LeaseCommand.renew(List.of()));
-        int expired = changes.size();
-        var unused = model.apply(index, timeMillis, command.duplicate());
-        effects.put(index, new CommandEffect(expired, changes));
-        changes.forEach(whenCommitted);
+    private void add(ApplyContext entry, ByteBuffer command, List<Change> seen) {
+        StoreModel.Effect predicted = at(entry.index()).apply(entry.index(), entry.timeMillis(), command);
+        SafetyChecker.require(
+                byKey(seen).equals(byKey(predicted.changes())),
+                () -> "a command has the changes of the model: at index " + entry.index() + " it was " + seen
+                        + ", and not " + predicted.changes());
+        effects.put(entry.index(), new CommandEffect(predicted, seen));
+        seen.forEach(whenCommitted);
+    }
+
+    /** The changes of one key keep their order. */
+    private static List<Change> byKey(List<Change> changes) {
+        return changes.stream().sorted(Comparator.comparing(Change::key)).toList();
+    }
+
+    @Override
+    public void queried(long index, long timeMillis, ByteBuffer query, ByteBuffer result) {
+        try {
+            new StoreQueryModel(at(index), timeMillis).require(index, query, result);
+        } catch (SimulationException wrong) {
+            wrongQuery = wrong;
+            throw wrong;
+        }
+    }
+
+    private StoreModel at(long index) {
+        Map.Entry<Long, CommandEffect> last = effects.floorEntry(index);
+        return last == null ? StoreModel.EMPTY : last.getValue().predicted.after();
     }
 
     /** Returns the changes after one index and up to another. */
@@ -84,6 +107,8 @@ final class StoreChangeLog implements SimulatedStore.Listener {
 
     /** Returns how many keys have expired, by their lease or their own TTL. */
     long expired() {
-        return effects.values().stream().mapToLong(CommandEffect::expired).sum();
+        return effects.values().stream()
+                .mapToLong(effect -> effect.predicted.expired())
+                .sum();
     }
 }

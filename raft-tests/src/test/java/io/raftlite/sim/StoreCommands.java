@@ -2,6 +2,8 @@ package io.raftlite.sim;
 
 import io.raftlite.node.kv.LeaseCommand;
 import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Scan;
+import io.raftlite.node.kv.Scan.Option;
 import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
@@ -10,13 +12,41 @@ import io.raftlite.node.kv.StoreTransaction.Test;
 import io.raftlite.protocol.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Random commands and queries for the key-value store, with few keys and leases, so that they affect each other. */
 final class StoreCommands {
     private static final List<String> KEYS = List.of("a", "b", "c", "q/x");
     private static final List<String> VALUES = List.of("1", "2", "3");
     private static final List<String> PREFIXES = List.of("q/", "r/");
+
+    /** Keys at the edges of folders: '.' and '0' are the neighbours of the slash, and UTF-8 sorts the last three otherwise. */
+    private static final List<String> EDGE_KEYS = List.of(
+            "a/",
+            "a/b",
+            "a/b/",
+            "a/b/c",
+            "a/b/d e",
+            "a/b.",
+            "a/b0",
+            "a//",
+            "a0",
+            "a=b",
+            " ",
+            "a\0",
+            "q/x/\n",
+            "a/b/\uD83D\uDE00",
+            "a/b/\uE000",
+            "a/b/\uFFFF/z");
+
+    private static final List<String> FOLDERS = List.of("", "a", "a/", "a/b", "a/b/", "q/", "r/");
+
+    /** The first two are binary. The text U+FFFD is what a decoder would make of the first. */
+    private static final List<Content> EDGE_VALUES = List.of(
+            Content.of(new byte[] {-1}), Content.of(new byte[] {0, '1', -61}), Content.of("\uFFFD"), Content.EMPTY);
+
     private static final List<Long> TTLS = List.of(1_000L, 1_000L, 1_000L, 3_000L);
     private static final long LEASES = 5;
 
@@ -33,6 +63,14 @@ final class StoreCommands {
 
     private static long lease(Lots random) {
         return random.between(1, LEASES);
+    }
+
+    private static String key(Lots random) {
+        return random.oneOf(random.happens(0.4) ? EDGE_KEYS : KEYS);
+    }
+
+    private static Content value(Lots random) {
+        return random.happens(0.25) ? random.oneOf(EDGE_VALUES) : Content.of(random.oneOf(VALUES));
     }
 
     private static ByteBuffer plain(Lots random) {
@@ -54,31 +92,52 @@ final class StoreCommands {
     }
 
     private static Condition condition(Lots random) {
-        String key = random.oneOf(KEYS);
+        String key = key(random);
         return switch ((int) random.between(0, 3)) {
             case 0 -> Condition.ofVersion(key, 0);
             case 1 -> new Condition(key, Test.OTHER_VERSION, Content.EMPTY, List.of(0L, random.between(1, 50)));
-            default -> Condition.ofValue(key, random.oneOf(VALUES));
+            default -> Condition.ofValue(key, value(random));
         };
     }
 
     private static Step step(Lots random) {
         long lease = random.happens(0.3) ? lease(random) : 0;
         long ttlMillis = lease == 0 && random.happens(0.7) ? random.oneOf(TTLS) : 0;
+        if (random.happens(0.05)) {
+            return Step.of(Action.DELETE_PREFIX, random.oneOf(FOLDERS));
+        }
         return switch ((int) random.between(0, 6)) {
-            case 0 -> Step.delete(random.oneOf(KEYS));
-            case 1 -> Step.get(random.oneOf(KEYS));
+            case 0 -> Step.delete(key(random));
+            case 1 -> Step.of(random.happens(0.3) ? Action.GET_BYTES : Action.GET, key(random));
             case 2, 3 -> new Step(Action.APPEND, random.oneOf(PREFIXES), "x", lease, ttlMillis);
-            default -> new Step(Action.SET, random.oneOf(KEYS), random.oneOf(VALUES), lease, ttlMillis);
+            default -> {
+                String key = key(random);
+                // Query.list refuses binary values, and reads this folder.
+                Content value = key.startsWith("q/") ? Content.of(random.oneOf(VALUES)) : value(random);
+                yield new Step(Action.SET, key, value, lease, ttlMillis);
+            }
         };
     }
 
     static ByteBuffer randomQuery(Lots random) {
         String prefix = random.oneOf(PREFIXES);
-        return switch ((int) random.between(0, 2)) {
-            case 0 -> Query.get(random.oneOf(KEYS));
+        return switch ((int) random.between(0, 6)) {
+            case 0 -> Query.get(key(random));
             case 1 -> Query.list(prefix, "", 20);
-            default -> Query.place(prefix, StoreTransaction.appendedKey(prefix, random.between(1, 50)));
+            case 2 -> Query.place(prefix, StoreTransaction.appendedKey(prefix, random.between(1, 50)));
+            case 3 -> Scan.of(key(random)).encoded();
+            default -> scan(random).encoded();
         };
+    }
+
+    private static Scan scan(Lots random) {
+        Set<Option> options = EnumSet.noneOf(Option.class);
+        for (Option option : List.of(Option.CHILDREN, Option.KEYS, Option.COUNT, Option.LEASED)) {
+            if (random.happens(option == Option.CHILDREN ? 0.6 : 0.25)) {
+                options.add(option);
+            }
+        }
+        String after = random.happens(0.4) ? key(random) : "";
+        return new Scan(random.oneOf(FOLDERS), after, random.oneOf(List.of(1, 2, 20)), options);
     }
 }

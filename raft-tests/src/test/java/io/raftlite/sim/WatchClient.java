@@ -1,15 +1,17 @@
 package io.raftlite.sim;
 
-import io.raftlite.node.kv.Listing;
-import io.raftlite.node.kv.Query;
+import io.raftlite.node.kv.Page;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
+import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -28,7 +30,7 @@ final class WatchClient {
     private final Lots random;
     private final String prefix;
     private final Predicate<String> wanted;
-    private Map<String, String> keys = new TreeMap<>();
+    private Map<String, Content> keys = new TreeMap<>();
     private SimServer server;
     private long position;
     private long seen;
@@ -67,7 +69,7 @@ final class WatchClient {
         List<Change> changes = new ArrayList<>();
         long upTo = store.read(position, wanted, changes);
         if (upTo == SimulatedStore.FORGOTTEN) {
-            var unused = server.read(Query.list(prefix, "", MAX_KEYS), Consistency.STALE, position)
+            var unused = server.read(new Scan(prefix, "", MAX_KEYS, Set.of()).encoded(), Consistency.STALE, position)
                     .thenAccept(applied -> world.failures().checkInCallback(() -> relist(applied)));
             return;
         }
@@ -91,14 +93,14 @@ final class WatchClient {
         }
         relists++;
         keys = new TreeMap<>();
-        Listing.decode(applied.result()).items().forEach(item -> keys.put(item.key(), item.value()));
+        Page.decode(applied.result()).items().forEach(item -> keys.put(item.key(), item.value()));
         position = applied.index();
         requireCorrectKeys();
     }
 
     /** Checks that this client's keys are those that the store had at the client's position. */
     void requireCorrectKeys() {
-        Map<String, String> expected = new TreeMap<>();
+        Map<String, Content> expected = new TreeMap<>();
         for (Change change : changeLog.changes(0, position, wanted)) {
             change.value()
                     .ifPresentOrElse(value -> expected.put(change.key(), value), () -> expected.remove(change.key()));

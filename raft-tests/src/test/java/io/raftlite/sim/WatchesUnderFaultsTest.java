@@ -27,14 +27,15 @@ class WatchesUnderFaultsTest {
     @Test
     @Tag("long")
     void a_watcher_sees_each_change_once_and_in_order_or_lists_the_keys_again() {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            run(seed, changeLog -> new SimulatedStore(HISTORY_BYTES, changeLog));
-        }
+        new StoreSeeds(getClass(), SEEDS)
+                .forEach(seed -> run(seed, changeLog -> new SimulatedStore(HISTORY_BYTES, changeLog)));
 
         System.out.println(seen + " changes, " + moves + " moves to another server, " + relists + " times read anew");
-        assertThat(seen).isGreaterThan(20 * SEEDS);
-        assertThat(moves).isGreaterThan(SEEDS);
-        assertThat(relists).isGreaterThan(SEEDS);
+        if (StoreSeeds.ARE_FIXED) {
+            assertThat(seen).isGreaterThan(20 * SEEDS);
+            assertThat(moves).isGreaterThan(SEEDS);
+            assertThat(relists).isGreaterThan(SEEDS);
+        }
     }
 
     @Test

@@ -1,43 +1,47 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.http.MemoryBudgets;
-import io.raftlite.node.kv.CommandKind;
+import io.raftlite.node.kv.Scan;
 import io.raftlite.node.memory.MemoryPlan;
 import io.raftlite.protocol.Content;
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
+import io.raftlite.replica.Versions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** The production {@link StoreMachine}, with all that it keeps beside the replicated state. */
 public class SimulatedStore implements StateMachine {
-    private static final int VERSION = CommandKind.VERSIONS.existing();
-
     /** The result of {@link #read} if changes are forgotten. */
     public static final long FORGOTTEN = ChangeHistory.FORGOTTEN;
 
     private static final int PAGE_BYTES = 500;
 
     /** A change of one key; without a value, it was removed. */
-    public record Change(long index, String key, Optional<String> value) {}
+    public record Change(long index, String key, Optional<Content> value) {}
 
-    /** Learns what each command has done. */
+    /** Learns what each command has done, and what each query has found. */
     public interface Listener {
         /** A command was applied, and has made these changes. */
-        void applied(long index, long timeMillis, ByteBuffer command, List<Change> changes);
+        void applied(ApplyContext entry, ByteBuffer command, ByteBuffer result, List<Change> changes);
+
+        /** A query has read the state at this index. */
+        void queried(long index, long timeMillis, ByteBuffer query, ByteBuffer result);
     }
 
     private final Listener listener;
     private final ChangeHistory history;
     private final StoreMachine machine;
+    private long lastApplied;
 
     /** @param historyBytes how much of the changes is kept */
     public SimulatedStore(long historyBytes, Listener listener) {
@@ -51,22 +55,33 @@ public class SimulatedStore implements StateMachine {
     }
 
     @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand() {
-        return machine.scheduledCommand(new ApplyContext(0, 0, VERSION));
+    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
+        return machine.scheduledCommand(last);
     }
 
     @Override
-    public ByteBuffer apply(long index, ByteBuffer command) {
-        return apply(index, 0, command);
-    }
-
-    @Override
-    public ByteBuffer apply(long index, long timeMillis, ByteBuffer command) {
-        ByteBuffer answer = machine.apply(new ApplyContext(index, timeMillis, VERSION), command.duplicate());
+    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
+        ByteBuffer result = machine.apply(entry, command.duplicate());
+        lastApplied = entry.index();
         List<Change> changes = new ArrayList<>();
-        readHistory(index - 1, key -> true, changes);
-        listener.applied(index, timeMillis, command, changes);
-        return answer;
+        readHistory(lastApplied - 1, key -> true, changes);
+        listener.applied(entry, command, result, changes);
+        return result;
+    }
+
+    @Override
+    public Optional<Versions> declaredVersions() {
+        return machine.declaredVersions();
+    }
+
+    @Override
+    public int versionNeededBy(ByteBuffer command) {
+        return machine.versionNeededBy(command);
+    }
+
+    @Override
+    public void migrate(ApplyContext entry) {
+        machine.migrate(entry);
     }
 
     private long readHistory(long after, Predicate<String> wanted, List<Change> to) {
@@ -74,8 +89,7 @@ public class SimulatedStore implements StateMachine {
                 after,
                 history.lastIndex(),
                 wanted,
-                (index, key, value) ->
-                        to.add(new Change(index, key, Optional.ofNullable(value).map(Content::text))));
+                (index, key, value) -> to.add(new Change(index, key, Optional.ofNullable(value))));
     }
 
     /**
@@ -94,7 +108,9 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
-        return machine.query(timeMillis, query);
+        ByteBuffer result = machine.query(timeMillis, query.duplicate());
+        listener.queried(lastApplied, timeMillis, query, result);
+        return result;
     }
 
     @Override
@@ -109,11 +125,14 @@ public class SimulatedStore implements StateMachine {
 
     @Override
     public void restore(InputStream snapshot) throws IOException {
-        restore(0, snapshot);
+        throw new UnsupportedOperationException("the model needs the index of a snapshot");
     }
 
+    /** Reads all keys afterwards, so that the listener sees at once what a snapshot has lost. */
     @Override
-    public void restore(long index, InputStream snapshot) throws IOException {
-        machine.restore(new ApplyContext(index, 0, VERSION), snapshot);
+    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
+        machine.restore(last, snapshot);
+        lastApplied = last.index();
+        var unused = query(last.timeMillis(), new Scan("", "", Integer.MAX_VALUE, Set.of()).encoded());
     }
 }
