@@ -508,6 +508,16 @@ public final class RaftClient implements AutoCloseable {
         return new StatusCollector(adminRequests()).fetch();
     }
 
+    /** Returns the export of the keys that begin with a prefix; the empty prefix takes all. Nothing is sent yet. */
+    public KeyExport exportKeys(String prefix) {
+        return KeyExport.of(adminRequests(), prefix);
+    }
+
+    /** Returns an import into the store, which keeps the values that are there. Nothing is sent yet. */
+    public KeyImport importKeys() {
+        return new KeyImport(this);
+    }
+
     /** Returns the interface to manage the cluster: its members, its leader and its backups. */
     public ClusterAdmin admin() {
         return new ClusterAdmin(adminRequests());

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.raftlite.client.ClusterAdmin.Backup;
 import io.raftlite.client.ClusterAdmin.Progress;
 import io.raftlite.client.ClusterAdmin.Restored;
+import io.raftlite.client.KeyExport;
 import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
@@ -13,12 +14,15 @@ import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Json;
 import io.raftlite.common.AtomicFile;
+import io.raftlite.protocol.ExportWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.CopyOption;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -33,8 +37,9 @@ import java.util.function.Consumer;
 import okio.Buffer;
 import okio.BufferedSource;
 import okio.HashingSource;
+import org.jspecify.annotations.Nullable;
 
-/** Transfers one backup from or to a cluster without holding it in memory. */
+/** Transfers one backup from or to a cluster, or one export from it, without holding it in memory. */
 public final class BackupClient {
     private static final int MAX_HOPS = 5;
     private static final Duration LOOKUP_PAUSE = Duration.ofMillis(100);
@@ -48,6 +53,11 @@ public final class BackupClient {
     private Advice hint = Advice.SEE_STATUS;
     private long bytes;
     private String sha256 = "";
+
+    /** The request of an export; null for a backup. */
+    private @Nullable String exportPath;
+
+    private KeyExport.Result exported = new KeyExport.Result(0, 0);
 
     public BackupClient(AdminRequests cluster, Consumer<Progress> progress) {
         cluster.requireOpen();
@@ -75,6 +85,29 @@ public final class BackupClient {
         return new Backup(bytes, sha256);
     }
 
+    /** Like {@link #toFile}, for the keys with a prefix. */
+    public KeyExport.Result exportToFile(String prefix, Path file, CopyOption... options) throws IOException {
+        exportPath = exportPath(prefix);
+        var unused = toFile(file, options);
+        return exported;
+    }
+
+    /** Like {@link #toStream}, for the keys with a prefix. */
+    public KeyExport.Result exportToStream(String prefix, OutputStream target) throws IOException {
+        exportPath = exportPath(prefix);
+        var unused = toStream(target);
+        return exported;
+    }
+
+    private static String exportPath(String prefix) {
+        return ExportWriter.PATH + "?prefix="
+                + URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private String noun() {
+        return exportPath == null ? "backup" : "export";
+    }
+
     private void send(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
         try {
             copy(source, totalBytes, target);
@@ -83,10 +116,10 @@ public final class BackupClient {
                 throw broken;
             }
             throw new Unavailable(
-                    "the backup stopped after " + bytes + " bytes: " + broken.getMessage()
+                    "the " + noun() + " stopped after " + bytes + " bytes: " + broken.getMessage()
                             + "; discard what was written",
                     "unreachable",
-                    "run the backup again");
+                    "run the " + noun() + " again");
         }
     }
 
@@ -96,6 +129,7 @@ public final class BackupClient {
      */
     private void download(StreamingCall.Sink sink) throws IOException {
         long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
+        String path = exportPath == null ? "/api/v1/backup" : exportPath;
         boolean mayRecover;
         do {
             reasons.clear();
@@ -103,11 +137,12 @@ public final class BackupClient {
             for (int i = 0; i < nodes.size(); i++) {
                 URI node = nodes.get(i);
                 try {
-                    Optional<NodeResponse> refusal = cluster.download(node, "/api/v1/backup", sink, progress);
+                    Optional<NodeResponse> refusal = cluster.download(node, path, sink, progress);
                     if (refusal.isEmpty()) {
                         return;
                     }
-                    reasons.add(node + ": " + refusal.get().reason());
+                    reasons.add(
+                            node + ": " + (exportPath == null ? refusal.get().reason() : exportRefusal(refusal.get())));
                     noteHint(refusal.get().problem());
                     addNodes(refusal.get());
                     mayRecover |= refusal.get().code().equals("no-leader");
@@ -124,15 +159,36 @@ public final class BackupClient {
             }
         } while (mayRecover && System.nanoTime() - deadlineNanos < 0);
         throw new Unavailable(
-                "no node could send the backup; nothing was saved: " + String.join("; ", reasons), "unreachable", hint);
+                "no node could send the " + noun() + "; nothing was saved: " + String.join("; ", reasons),
+                "unreachable",
+                hint);
+    }
+
+    /** Returns why one node sends no export, or throws if the others would refuse the token too. */
+    private static String exportRefusal(NodeResponse refusal) {
+        if (refusal.code().equals("forbidden") || refusal.code().equals("unauthorized")) {
+            throw new Refused(
+                    refusal.reason(),
+                    refusal.code(),
+                    new Advice(
+                            "give a token that may read the whole prefix: RaftClient.Builder.token()",
+                            "give a token that may read the whole prefix: --token-file FILE"));
+        }
+        return refusal.code().equals("no-such-path")
+                ? "it runs a release before 1.6, or has no store; a backup of a store can be exported instead"
+                : refusal.reason();
     }
 
     private void copy(BufferedSource source, long totalBytes, OutputStream target) throws IOException {
         HashingSource hashed = HashingSource.sha256(source);
         Buffer part = new Buffer();
+        ExportEnds ends = new ExportEnds();
         for (bytes = 0; hashed.read(part, PART_BYTES) >= 0; ) {
             bytes += part.size();
-            progress.accept(new Progress("receiving the backup", bytes, totalBytes));
+            progress.accept(new Progress("receiving the " + noun(), bytes, totalBytes));
+            if (exportPath != null) {
+                part.copyTo(ends);
+            }
             try {
                 part.writeTo(target);
             } catch (IOException unwritten) {
@@ -142,6 +198,9 @@ public final class BackupClient {
         if (bytes < totalBytes) {
             // The size in a late response is unknown to proxies, and to the HTTP client.
             throw new EOFException("the response has ended after " + bytes + " of " + totalBytes + " bytes");
+        }
+        if (exportPath != null) {
+            exported = new KeyExport.Result(ends.keys(), ends.requireComplete());
         }
         sha256 = hashed.hash().hex();
     }

@@ -51,7 +51,7 @@ final class Arguments {
                 words.addAll(typed.subList(next, typed.size()));
                 break;
             }
-            if (OPTION.matcher(word).matches() && !NEGATIVE_NUMBER.matcher(word).matches()) {
+            if (isOption(word)) {
                 option(word);
             } else if (words.isEmpty() && isSubcommand(word)) {
                 command = Objects.requireNonNull(command.getSubcommands().get(word));
@@ -75,8 +75,39 @@ final class Arguments {
         return subcommand.equals("lock") || subcommand.equals("elect");
     }
 
+    /**
+     * Returns whether a word counts as a subcommand only if one of its own options follows. Without one, the word begins a text to
+     * replicate, as in earlier releases.
+     */
+    static boolean needsOption(String subcommand) {
+        return subcommand.equals("import") || subcommand.equals("export");
+    }
+
+    /** Returns how a subcommand that {@link #needsOption} is typed. */
+    static String usageWithOption(String subcommand) {
+        return subcommand.equals("import")
+                ? "to load keys: raft-client import --file FILE"
+                : "to print keys: raft-client export --prefix PREFIX";
+    }
+
+    /** Returns whether an option follows that a text to replicate cannot have. A mistyped one counts, so that its error names the subcommand. */
+    private boolean hasOwnOption() {
+        return typed.subList(next, typed.size()).stream()
+                .takeWhile(later -> !later.equals("--"))
+                .filter(Arguments::isOption)
+                .anyMatch(later -> find(later.split("=", 2)[0])
+                        .or(() -> find(later.substring(0, 2)).filter(Arguments::takesValue))
+                        .map(OptionSpec::usageHelp)
+                        .orElse(true));
+    }
+
+    private static boolean isOption(String word) {
+        return OPTION.matcher(word).matches() && !NEGATIVE_NUMBER.matcher(word).matches();
+    }
+
     private boolean isSubcommand(String word) {
         return command.getSubcommands().containsKey(word)
+                && (!needsOption(word) || hasOwnOption())
                 && (!needsDashes(word)
                         || typed.subList(next, typed.size()).stream()
                                 .anyMatch(later -> later.equals("--") || later.equals("--help")));

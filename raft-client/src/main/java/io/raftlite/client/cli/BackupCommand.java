@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         })
 final class BackupCommand extends Subcommand {
     /** Names of standard output. Opening one of them again would overwrite what was already printed. */
-    private static final Set<String> STANDARD_OUTPUTS = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
+    static final Set<String> STANDARD_OUTPUTS = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
 
     static final String NO_MANIFEST =
             "note: no manifest lists the groups, so one that was only on other nodes may be missing, and a deleted one included";

@@ -62,6 +62,9 @@ final class BareCommand {
                         "'" + first + "' is not complete; did you mean '" + usage + "'?",
                         "list the commands: raft-client --help");
             }
+            if (Arguments.needsOption(first)) {
+                throw new UsageException("'" + first + "' needs an option", Arguments.usageWithOption(first));
+            }
             if (Arguments.needsDashes(first)) {
                 throw new UsageException(
                         "'" + first + "' needs a name, and a command after --",

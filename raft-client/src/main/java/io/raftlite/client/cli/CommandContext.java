@@ -23,7 +23,7 @@ record CommandContext(
         RaftClient client, PrintWriter out, PrintWriter err, Format format, boolean coloured, boolean isRaw)
         implements AutoCloseable {
     /** Writes the components of records as fields. */
-    private static final Gson JSON =
+    static final Gson JSON =
             new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
 
     /** The format of the output. */

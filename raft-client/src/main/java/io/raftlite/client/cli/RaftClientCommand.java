@@ -64,6 +64,8 @@ final class RaftClientCommand implements Callable<Integer> {
         SUBCOMMANDS.put("set", SetCommand::new);
         SUBCOMMANDS.put("del", DelCommand::new);
         SUBCOMMANDS.put("scan", ScanCommand::new);
+        SUBCOMMANDS.put("export", ExportCommand::new);
+        SUBCOMMANDS.put("import", ImportCommand::new);
         SUBCOMMANDS.put("status", StatusCommand::new);
         SUBCOMMANDS.put("leader", LeaderCommand::new);
         SUBCOMMANDS.put("health", HealthCommand::new);
@@ -226,6 +228,7 @@ final class RaftClientCommand implements Callable<Integer> {
         boolean hasDashes = terminal.arguments().contains("--");
         List<String> subcommands = SUBCOMMANDS.keySet().stream()
                 .filter(name -> hasDashes || !Arguments.needsDashes(name))
+                .filter(name -> !Arguments.needsOption(name))
                 .toList();
         String command = BareCommand.of(words, subcommands);
         return new Submitter(open()).submit(command, fastPath);
@@ -268,12 +271,17 @@ final class RaftClientCommand implements Callable<Integer> {
         return open(false);
     }
 
-    private CommandContext open(boolean sessions) {
+    /** Refuses arguments that the JVM could not decode, because they would stand for other keys. */
+    void requireReadableArguments() {
         if (terminal.arguments().stream().anyMatch(word -> word.indexOf('\uFFFD') >= 0)) {
             throw new UsageException(
                     "an argument has characters that this locale cannot read",
                     "set LC_ALL=C.UTF-8, or give the command on standard input");
         }
+    }
+
+    private CommandContext open(boolean sessions) {
+        requireReadableArguments();
         RaftClient.Builder client = RaftClient.builder()
                 .endpoints(endpoints())
                 .onlyEndpoints(usesOnlyEndpoints())
@@ -283,12 +291,7 @@ final class RaftClientCommand implements Callable<Integer> {
             client.attemptTimeout(timeout);
         }
         opened = new CommandContext(
-                secure(client),
-                terminal.out(),
-                terminal.err(),
-                format,
-                terminal.coloured(),
-                raw || !terminal.isOutputTerminal());
+                secure(client), terminal.out(), terminal.err(), format, terminal.coloured(), isRaw());
         return opened;
     }
 
@@ -451,6 +454,11 @@ final class RaftClientCommand implements Callable<Integer> {
         return name.isEmpty()
                 ? name
                 : UsageException.checked(() -> Endpoint.requireGroup(name), "write it like --group orders");
+    }
+
+    /** Returns whether control characters are printed unescaped. */
+    boolean isRaw() {
+        return raw || !terminal.isOutputTerminal();
     }
 
     boolean isJson() {

@@ -45,11 +45,16 @@ final class StandardOutput extends OutputStream {
         return failure == null || isPipe() ? Optional.empty() : Optional.of(failure);
     }
 
+    /** Returns whether a write has failed because the reader of a pipe has closed it. */
+    boolean isClosedByReader() {
+        return failure != null && isPipe();
+    }
+
     /**
      * Returns whether the output is a pipe, which fails only if its reader has closed it. The exception's message
      * depends on the system's language, so it is used only if the file type is unknown.
      */
-    private boolean isPipe() {
+    boolean isPipe() {
         int type = type(path);
         return type == PIPE
                 || type == SOCKET

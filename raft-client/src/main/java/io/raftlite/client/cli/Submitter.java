@@ -69,6 +69,11 @@ final class Submitter {
             context.note("note: the text was replicated as it is, and nothing is locked; to run a command with a"
                     + " lock: raft-client " + verb + " NAME -- COMMAND");
         }
+        if (!isNoted && Arguments.needsOption(verb.toLowerCase(Locale.ROOT))) {
+            isNoted = true;
+            context.note("note: the text was replicated as it is, and no key was read or changed; "
+                    + Arguments.usageWithOption(verb.toLowerCase(Locale.ROOT)));
+        }
         if (!isNoted && FOREIGN_VERBS.contains(verb.toLowerCase(Locale.ROOT))) {
             isNoted = true;
             context.note("note: '" + verb + "' is not a command of the key-value store: the text was replicated as"
