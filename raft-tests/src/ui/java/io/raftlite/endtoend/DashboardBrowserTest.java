@@ -194,6 +194,36 @@ class DashboardBrowserTest {
     }
 
     @Test
+    void the_page_of_a_killed_node_stays_if_it_was_reached_at_another_address_than_the_members_use() throws Exception {
+        cluster = new RealCluster(directory, 1);
+        cluster.startAll();
+        String leader = cluster.awaitLeader();
+        BrowserContext context = browser.newContext(desktop());
+        // As behind a forwarded port, the members name addresses that are not the browser's.
+        String url = "http://localhost:" + cluster.port(leader) + "/";
+        String members = "{id: 'A', name: 'A', url: 'http://localhost:1', kind: 'voter'},"
+                + " {id: 'B', name: 'B', url: 'http://localhost:2', kind: 'voter'}";
+        String node = "{node: '%1$s', id: '%1$s', role: '%2$s', term: 3, lastIndex: 9, members: [" + members + "]}";
+        String news = "{time: " + System.currentTimeMillis() + ", nodes: [" + node.formatted("A", "leader") + ", "
+                + node.formatted("B", "follower") + "]}";
+        context.route(
+                "**/api/v1/events",
+                route -> route.fulfill(new Route.FulfillOptions()
+                        .setContentType("text/event-stream")
+                        .setBody("data: " + JsonParser.parseString(news) + "\n\n")));
+        Page page = context.newPage();
+        page.navigate(url);
+        assertThat(page.locator("#leader")).hasText("A");
+
+        cluster.process(leader).kill();
+        context.unrouteAll();
+
+        assertThat(page.locator("#others")).containsText("Go to B");
+        assertThat(page.locator("#gone-text")).hasText("Trying again \u2026");
+        assertThat(page).hasURL(url);
+    }
+
+    @Test
     void the_demo_kills_a_chosen_node_and_cuts_and_heals_the_network() throws Exception {
         int port = FreePorts.findRow(4);
         List<String> demo = List.of(Jars.java(), "-jar", Jars.nodeJar().toString(), "demo");

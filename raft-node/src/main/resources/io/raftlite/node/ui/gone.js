@@ -33,13 +33,18 @@ export class Gone {
     return this.#since > 0 && performance.now() - this.#since > GRACE_PERIOD;
   }
 
-  /* Links to the other members, and redirects to the first one after a delay. */
+  /*
+   * Links to the other members, and redirects to the first one after a delay. The content security policy forbids probing
+   * them. So it redirects only if the browser has reached this node at the address that the members use for it; behind a
+   * forwarded port or a proxy, their addresses may lead nowhere.
+   */
   update({nodes}) {
     byId("gone").hidden = false;
     const others = this.isAtHome ? [] : nodes.filter(node => roleOf(node) !== "unreachable" && isOther(node.url));
     sync(byId("others"), others, node => node.url, node => html("a", {href: pageAt(node.url)}, `Go to ${node.name}`), () => {});
     const isTyping = document.activeElement?.matches("input") || document.querySelector("dialog[open]");
-    const follows = others.length > 0 && !this.#stays && !isTyping;
+    const isDirect = nodes.some(node => isHere(node.url));
+    const follows = others.length > 0 && isDirect && !this.#stays && !isTyping;
     byId("stay").hidden = !follows;
     write(byId("gone-text"), follows ? `This page moves on to ${others[0].name} in a moment.` : "Trying again …");
     if (follows && performance.now() - this.#since > GRACE_PERIOD + REDIRECT_DELAY) {
@@ -52,6 +57,10 @@ export class Gone {
 /* Without its final slash, the address of a group is no page, and needs a token. */
 export const pageAt = url => url.replace(/\/?$/, "/");
 
+const originOf = url => new URL(url).origin.replace(/\/\/(127\.0\.0\.1|\[::1])(?=:|$)/, "//localhost");
+
+const isHere = url => URL.canParse(url) && originOf(url) === originOf(location.href);
+
 export function isOther(url) {
-  return URL.canParse(url) && /^https?:$/.test(new URL(url).protocol) && new URL(url).origin !== location.origin;
+  return URL.canParse(url) && /^https?:$/.test(new URL(url).protocol) && !isHere(url);
 }
