@@ -65,7 +65,7 @@ class RolesTest {
               GET /livez /readyz G/livez G/readyz G/version
             prefix read write tenant admin
               GET G/ G/openapi.json G/metrics G/api/v1/status G/api/v1/cluster G/api/v1/events G/api/v1/members
-              GET /groups/sums/api/v1/machine/version
+              GET /groups/sums/api/v1/machine/version /groups/orders/api/v1/rights
               POST /groups/orders/submit /groups/orders/api/v1/submit-batch /groups/orders/api/v1/txn
             read write tenant admin
               GET G/api/v1/digest /groups/orders/api/v1/kv /groups/orders/api/v1/kv/{key} /groups/orders/api/v1/watch

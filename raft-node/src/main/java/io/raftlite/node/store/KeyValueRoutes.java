@@ -4,10 +4,13 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.NodeApi;
 import io.raftlite.node.api.ServedNode;
+import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.http.TokenRole;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +37,7 @@ final class KeyValueRoutes {
         machine.countWatchers(watches::count);
         return Stream.of(
                         List.of(new Route(Permission.READ, "GET", "/", KeyValueRoutes::index)),
+                        List.of(new Route(Permission.READ, "GET", "/api/v1/rights", KeyValueRoutes::rights)),
                         new StoreHandlers(gateway, writes, machine::countRead).routes(),
                         new ListingHandlers(gateway, machine.views()).routes(),
                         new RestoreHandlers(gateway, machine).routes(),
@@ -43,6 +47,16 @@ final class KeyValueRoutes {
                         new LockHandlers(gateway, writes, watches).routes())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** Describes the sender's token, so that the dashboard offers only what it allows. */
+    private static CompletableFuture<ApiResponse> rights(ApiRequest request) {
+        AccessRights rights = request.sender().rights();
+        return CompletableFuture.completedFuture(new JsonBuilder()
+                .put("name", rights.client())
+                .put("read", rights.prefixes(TokenRole.READ))
+                .put("write", rights.prefixes(TokenRole.WRITE))
+                .response());
     }
 
     private static CompletableFuture<ApiResponse> index(ApiRequest request) {
