@@ -108,7 +108,7 @@ class DashboardBrowserTest {
         return page.getByRole(AriaRole.HEADING, new Page.GetByRoleOptions().setLevel(1));
     }
 
-    private static Locator button(Page page, String name) {
+    static Locator button(Page page, String name) {
         return page.getByRole(
                 AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
     }
@@ -123,7 +123,7 @@ class DashboardBrowserTest {
         assertThat(page.locator("#answers li").first()).containsText("index");
     }
 
-    private static void picture(Page page, String name) {
+    static void picture(Page page, String name) {
         page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve(name)));
     }
 
@@ -265,10 +265,15 @@ class DashboardBrowserTest {
 
         submit(page, "SET <script>alert(1)</script>=\"a\" 'b' <img src=x onerror=alert(2)> \u202e\u0007");
 
-        Locator row = page.locator("#key-rows tr");
-        assertThat(row.locator("th")).hasText("<script>alert(1)</script>");
-        assertThat(row.locator("td").first())
-                .hasText("\"a\" 'b' <img src=x onerror=alert(2)> \u2039202E\u203a\u203907\u203a");
+        String value = "\"a\" 'b' <img src=x onerror=alert(2)> \u2039202E\u203a\u203907\u203a";
+        assertThat(page.locator("#answers code")).hasText("SET <script>alert(1)</script>=" + value);
+        page.locator("#pages").getByText("Keys").click();
+        page.locator("#key-rows").getByText("<script>alert(1)</").click();
+        page.locator("#key-rows")
+                .getByText("script>", new Locator.GetByTextOptions().setExact(true))
+                .click();
+        assertThat(page.locator("#key-name")).hasText("<script>alert(1)</script>");
+        assertThat(page.locator("#value")).hasText(value);
         assertThat(errors).isEmpty();
     }
 
@@ -287,7 +292,7 @@ class DashboardBrowserTest {
         assertThat(seriousFindings(page)).isEmpty();
     }
 
-    private static List<String> seriousFindings(Page page) {
+    static List<String> seriousFindings(Page page) {
         return new AxeBuilder(page)
                 .analyze().getViolations().stream()
                         .filter(rule -> List.of("serious", "critical").contains(rule.getImpact()))
@@ -369,6 +374,6 @@ class DashboardBrowserTest {
         page.keyboard().press("Enter");
 
         assertThat(verdict(page)).hasText("Healthy, tolerates no failure");
-        assertThat(page.locator(".advice")).containsText("the only node is up to date");
+        assertThat(page.locator(".advice")).containsText("A leads in term");
     }
 }

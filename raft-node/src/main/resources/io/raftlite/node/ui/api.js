@@ -7,8 +7,11 @@ import {byId, write} from "./dom.js";
 
 const TOKEN_KEY = "raft-token";
 
+/* The address of the API, which ends with /groups/NAME/ for a group. */
+const ROOT = new URL("..", import.meta.url).href;
+
 /* The group whose page this is, if any. */
-export const group = location.pathname.match(/\/groups\/([a-z0-9_-]+)\/[^/]*$/)?.[1];
+export const group = new URL(ROOT).pathname.match(/\/groups\/([a-z0-9_-]+)\/$/)?.[1];
 
 let token = inTab(storage => storage.getItem(TOKEN_KEY)) ?? "";
 let asking = null;
@@ -32,12 +35,13 @@ export class Problem extends Error {
 
 export const hasToken = () => token !== "";
 
-export async function request(path, {headers = {}, ...options} = {}) {
+/* A `timeout`, in milliseconds, does not count the time in which the user types a token. */
+export async function request(path, {headers = {}, timeout, ...options} = {}) {
   for (;;) {
     const used = token;
     const authorization = used ? {Authorization: `Bearer ${used}`} : {};
-    // The page of a group lies below /groups/NAME/.
-    const response = await fetch(`.${path}`, {cache: "no-store", ...options, headers: {...headers, ...authorization}});
+    const signal = timeout && AbortSignal.timeout(timeout);
+    const response = await fetch(ROOT + path.slice(1), {cache: "no-store", signal, ...options, headers: {...headers, ...authorization}});
     if (response.status !== 401) {
       return response;
     }

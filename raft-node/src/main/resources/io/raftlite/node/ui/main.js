@@ -8,7 +8,6 @@ import {showEvents} from "./events.js";
 import {Feed} from "./feed.js";
 import {Gone} from "./gone.js";
 import {History} from "./history.js";
-import {refreshKeys, startKeys} from "./keys.js";
 import {showLogs} from "./logs.js";
 import {showMembers} from "./members.js";
 import {Player} from "./player.js";
@@ -31,8 +30,6 @@ const gone = new Gone();
 
 let cluster = clusterOf([]);
 const shown = {frame: 0, words: 0, charts: 0, time: 0};
-let isStore = false;
-let applied = 0;
 
 feed.addEventListener("message", ({detail}) => {
   history.add(detail);
@@ -52,7 +49,6 @@ function frame(now) {
   if (now - shown.charts > REFRESH_CHARTS && history.newest > 0) {
     shown.charts = now;
     showCharts(history, player);
-    refreshStore();
   }
   const isNext = player.time > shown.time && player.time - shown.time < 1500;
   ring.animate(player.time, player.rate, isNext ? history.flows(shown.time, player.time) : [], cluster.nodes);
@@ -97,21 +93,11 @@ function announce(title) {
   document.title = [title, group, "Raft Lite"].filter(Boolean).join(" · ");
 }
 
-function refreshStore() {
-  const latest = cluster.leader?.appliedIndex ?? 0;
-  if (isStore && player.isLive && latest !== applied) {
-    applied = latest;
-    refreshKeys();
-  }
-}
-
 async function startStore() {
   const {paths = {}} = await call("/openapi.json").catch(() => ({}));
-  isStore = "/api/v1/kv" in paths;
+  const isStore = "/api/v1/kv" in paths;
   startSubmit(isStore);
-  if (isStore) {
-    startKeys();
-  }
+  byId("pages").hidden = !isStore;
 }
 
 /* Loads the demo's controls if the page is served by the demo. */

@@ -33,6 +33,14 @@ export function ago(milliseconds) {
   return seconds < 60 ? `${seconds} s ago` : `${Math.floor(seconds / 60)} min ${seconds % 60} s ago`;
 }
 
+/* A time span in its two largest units. */
+export function span(milliseconds) {
+  const seconds = Math.max(0, Math.ceil(milliseconds / 1000));
+  const parts = [[seconds / 86_400, "d"], [seconds / 3600 % 24, "h"], [seconds / 60 % 60, "min"], [seconds % 60, "s"]];
+  const first = parts.findIndex(([amount]) => amount >= 1);
+  return parts.slice(first).slice(0, 2).map(([amount, unit]) => `${Math.floor(amount)} ${unit}`).join(" ");
+}
+
 export const list = names => names.length < 2
   ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names[names.length - 1]}`;
 
