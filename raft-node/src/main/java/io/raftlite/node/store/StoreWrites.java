@@ -57,6 +57,12 @@ final class StoreWrites {
         return members.name(node.status().leader());
     }
 
+    /** Returns whether the store takes bytes and any key, as far as this node has applied the log. */
+    boolean hasRisen() {
+        return node.report().versions().map(VersionInfo::inForce).orElse(0L)
+                >= CommandKind.EXTENDED_TRANSACTION.version();
+    }
+
     /** Marks the response to a command that was not applied again. */
     static ApiResponse marked(ApiResponse response, Applied applied) {
         return applied.replayed() ? response.with(ApiResponse.REPLAYED, "true") : response;

@@ -1,13 +1,16 @@
 package io.raftlite.node.store;
 
 import io.raftlite.node.api.MembershipView;
+import io.raftlite.node.http.AccessRights;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.JsonBuilder;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Permission;
 import io.raftlite.node.http.Problem;
+import io.raftlite.node.http.ProblemException;
 import io.raftlite.node.http.Route;
+import io.raftlite.node.http.TokenRole;
 import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult;
@@ -38,8 +41,21 @@ final class TransactionHandlers {
     private CompletableFuture<ApiResponse> submit(ApiRequest request) {
         StoreTransaction transaction = TransactionBody.parse(request.body());
         StorePermissions.requireTransaction(request.sender().rights(), transaction);
+        if (transaction.isExtended() && !writes.hasRisen()) {
+            requireRightToRaise(request.sender().rights());
+        }
         boolean readsBytes = request.has(Parameter.BINARY) && transaction.isExtended();
         return submit(request, readsBytes ? transaction.readingBytes() : transaction, request.origin());
+    }
+
+    /** A transaction raises the version even if it only reads, and that cannot be undone. */
+    private static void requireRightToRaise(AccessRights rights) {
+        if (rights.prefixes(TokenRole.WRITE).isEmpty()) {
+            throw new ProblemException(
+                    Problem.FORBIDDEN,
+                    "'" + rights.name() + "' can only read, and this transaction would raise the store to version 4;"
+                            + " until then, the store has no binary value, and no key with white space or '='");
+        }
     }
 
     /**

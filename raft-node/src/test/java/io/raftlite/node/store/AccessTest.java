@@ -423,6 +423,23 @@ class AccessTest {
     }
 
     @Test
+    void a_reader_cannot_raise_the_version_of_the_store() throws Exception {
+        String read = "{\"then\":[{\"get\":\"a b\"}]}";
+        try (RaftNode fresh = KeyValueNode.start(Flags.config(flags("D", FreePorts.next(), 0)))) {
+            fresh.ready().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+
+            assertThat(outcome(send(fresh, "read", "POST", "/api/v1/txn", read)))
+                    .isEqualTo("403 forbidden");
+            assertThat(send(fresh, "read", "GET", "/api/v1/status", "").body()).contains("\"inForce\":3");
+
+            assertThat(outcome(send(fresh, "write", "POST", "/api/v1/txn", read)))
+                    .isEqualTo("200");
+            await().atMost(LIMIT).until(() -> outcome(send(fresh, "read", "POST", "/api/v1/txn", read))
+                    .equals("200"));
+        }
+    }
+
+    @Test
     void a_token_with_a_prefix_cannot_delete_every_key() throws Exception {
         String all = "{\"then\":[{\"deletePrefix\":\"\",\"all\":true}]}";
 
