@@ -374,6 +374,6 @@ class DashboardBrowserTest {
         page.keyboard().press("Enter");
 
         assertThat(verdict(page)).hasText("Healthy, tolerates no failure");
-        assertThat(page.locator(".advice")).containsText("A leads in term");
+        assertThat(page.locator(".advice")).containsText("the only node is up to date");
     }
 }

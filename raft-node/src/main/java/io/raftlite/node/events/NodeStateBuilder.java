@@ -143,6 +143,10 @@ final class NodeStateBuilder {
     private JsonBuilder describe() {
         List<Member> members = status.configuration().members();
         VersionInfo versions = report.versions().orElse(VersionInfo.NONE);
+        // A store rises when a write needs it, so its versions matter only afterwards. The verdict says if members
+        // differ.
+        boolean showsVersions =
+                versions.latest() > 0 && (versions.risen() || report.store().isEmpty());
         return new JsonBuilder()
                 .put("node", report.name())
                 .put("id", status.self().value())
@@ -167,8 +171,8 @@ final class NodeStateBuilder {
                         status.isLeader(),
                         "peers",
                         status.peers().stream().map(this::describe).toList())
-                .putIf(versions.latest() > 0, "versionInForce", versions.inForce())
-                .putIf(versions.latest() > 0, "knowsVersion", versions.latest())
+                .putIf(showsVersions, "versionInForce", versions.inForce())
+                .putIf(showsVersions, "knowsVersion", versions.latest())
                 .add(figures)
                 .add(troubles)
                 .put("memoryFull", report.store().filter(StoreReport::isFull).isPresent());

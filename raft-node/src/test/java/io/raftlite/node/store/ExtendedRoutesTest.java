@@ -4,11 +4,14 @@ import static io.raftlite.node.store.ApiResponses.detail;
 import static io.raftlite.node.store.ApiResponses.good;
 import static io.raftlite.node.store.ApiResponses.json;
 import static io.raftlite.node.store.ApiResponses.problem;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.raftlite.http.ByteBudget;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -113,6 +116,30 @@ class ExtendedRoutesTest {
             assertThat(other.send("GET", "/api/v1/kv/backup/a%20b?binary&raw", Map.of(), new byte[0])
                             .body())
                     .isEqualTo(BYTES);
+        }
+    }
+
+    @Test
+    void the_dashboard_names_the_version_of_a_store_only_after_a_rise() throws Exception {
+        try (OneNode other = OneNode.start()) {
+            assertThat(firstEvent(other, "the only node is up to date")).isNotEmpty();
+            assertThat(firstEvent(other, "lastIndex")).doesNotContain("knowsVersion");
+
+            good(other.send("PUT", "/api/v1/kv/a%20b", "v"));
+
+            assertThat(firstEvent(other, "knowsVersion")).contains("\"versionInForce\":4");
+        }
+    }
+
+    private static String firstEvent(OneNode of, String part) throws Exception {
+        URI events = URI.create(of.node().config().advertise() + "/api/v1/events");
+        try (BufferedReader lines =
+                new BufferedReader(new InputStreamReader(events.toURL().openStream(), UTF_8))) {
+            return lines.lines()
+                    .limit(200)
+                    .filter(line -> line.contains(part))
+                    .findFirst()
+                    .orElse("");
         }
     }
 
