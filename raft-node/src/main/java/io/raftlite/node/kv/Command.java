@@ -92,7 +92,8 @@ public final class Command {
         return equals;
     }
 
-    static boolean isKey(String key) {
+    /** Returns whether text commands take a key: it is one word without {@code =}. */
+    public static boolean isKey(String key) {
         return !key.isEmpty() && key.indexOf('=') < 0 && skip(key, 0, false) == key.length();
     }
 

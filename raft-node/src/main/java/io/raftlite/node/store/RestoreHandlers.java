@@ -100,7 +100,9 @@ final class RestoreHandlers {
             return problem.response(String.valueOf(failure.getMessage()), members);
         } catch (CompletionException | RaftException failure) {
             RaftException reason = Calls.reason(failure);
-            if (Problem.of(reason) == Problem.CONFLICT) {
+            // A refused rise is no conflict with another restore: it would be refused again.
+            if (Problem.of(reason) == Problem.CONFLICT
+                    && !String.valueOf(reason.getMessage()).contains("cannot rise")) {
                 return Problem.CONFLICT.withHint("repeat the restore", String.valueOf(reason.getMessage()), members);
             }
             return Problem.of(reason).response("the restore failed: " + reason.getMessage(), members);

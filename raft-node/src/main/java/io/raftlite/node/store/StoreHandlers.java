@@ -206,9 +206,16 @@ final class StoreHandlers {
             if (condition.isKnown(version)) {
                 return ApiResponse.notModified().with("ETag", tag(version));
             }
-            return item.map(value -> found(request, value, applied))
-                    .orElseGet(() -> Problem.NOT_FOUND.response("the key '" + key + "' has no value", members, key));
+            return item.map(value -> found(request, value, applied)).orElseGet(() -> missing(key));
         });
+    }
+
+    /** The usual hint is a text command, which takes only a key of one word. */
+    private ApiResponse missing(String key) {
+        String detail = "the key '" + key + "' has no value";
+        return Command.isKey(key)
+                ? Problem.NOT_FOUND.response(detail, members, key)
+                : Problem.NOT_FOUND.withHint("set it: raft-client set -- KEY VALUE", detail, members);
     }
 
     private String tag(long version) {

@@ -144,6 +144,27 @@ class ExtendedRoutesTest {
     }
 
     @Test
+    void the_hint_for_a_missing_key_is_a_command_that_takes_this_key() throws Exception {
+        assertThat(json(get("kv/no%20key")).get("hint").getAsString())
+                .isEqualTo("set it: raft-client set -- KEY VALUE");
+    }
+
+    @Test
+    void a_restore_that_cannot_raise_the_version_points_to_the_members() throws Exception {
+        setBytes("backup/bytes");
+        try (OneNode other = OneNode.start()) {
+            String absent =
+                    "{'change':'add','id':'Z','voter':false,'url':'http://127.0.0.1:" + OneNode.closedPort() + "'}";
+            good(other.send("POST", "/api/v1/members", absent.replace('\'', '"')));
+
+            HttpResponse<String> refused = other.restore("?force=true", node.backup());
+
+            assertThat(detail(refused)).contains("cannot rise");
+            assertThat(json(refused).get("hint").getAsString()).contains("raft-client members");
+        }
+    }
+
+    @Test
     void a_reader_of_text_gets_an_error_and_changes_nothing() throws Exception {
         long version = setBytes("text/k");
 
