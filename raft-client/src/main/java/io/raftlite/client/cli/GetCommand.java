@@ -122,6 +122,7 @@ final class GetCommand extends Subcommand {
         ClientProgram.printError(
                 context.err(),
                 "the key '" + key + "' has no value",
-                "set it: raft-client set " + DisplayText.shellQuoted(key) + " VALUE");
+                "set it: raft-client set " + (key.contains("=") ? "-- " : "") + DisplayText.shellQuoted(key)
+                        + " VALUE");
     }
 }

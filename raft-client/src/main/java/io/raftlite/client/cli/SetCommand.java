@@ -45,9 +45,6 @@ final class SetCommand extends Subcommand {
             return submitter.submit("SET " + key + "=" + value.text(), root().fastPath());
         }
         Applied applied = CommandContext.await(context().client().setBytes(key, value.bytes()));
-        if (key.contains("=") && !hasDashes()) {
-            context().note("note: the key is " + KeyLines.key(key) + ", with its =");
-        }
         return submitter.printDone(applied.result(), applied.index(), applied.term());
     }
 
@@ -59,6 +56,14 @@ final class SetCommand extends Subcommand {
             throw new UsageException(
                     "these words look like several keys with their values; nothing was done",
                     "set each alone; if the key has a =: raft-client set -- KEY VALUE");
+        }
+        // Quotes that were forgotten must not store a key that raises the version of the store for good.
+        if (words.size() > 1 && words.get(0).contains("=") && !words.get(1).equals(STANDARD_INPUT) && !hasDashes()) {
+            throw new UsageException(
+                    "the = in '" + words.get(0) + "' may end the key, or be part of it; nothing was done",
+                    "raft-client set " + DisplayText.shellQuoted(String.join(" ", words))
+                            + ", or if it is part of the key: raft-client set -- "
+                            + DisplayText.shellQuoted(words.get(0)) + " VALUE");
         }
         return words.get(0);
     }

@@ -79,6 +79,7 @@ class ArgumentsTest {
                 "set",
                 "set '' 5",
                 "set x = 5",
+                "set x=1 2",
                 "set x=1 y=2",
                 "set greeting -hello",
                 "set x -export",

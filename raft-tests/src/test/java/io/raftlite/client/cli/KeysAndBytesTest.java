@@ -139,6 +139,17 @@ class KeysAndBytesTest {
     }
 
     @Test
+    void a_key_with_an_equals_sign_needs_dashes_only_before_a_value_among_the_arguments() {
+        Run refused = run("set", "eq=hello", "world");
+        run(false, "piped".getBytes(UTF_8), "set", "eq=in", "--file", "-").lines();
+
+        assertThat(refused.exitCode).isEqualTo(ExitCode.USAGE);
+        assertThat(refused.err).contains("raft-client set 'eq=hello world'", "raft-client set -- ");
+        assertThat(run("scan", "eq").lines()).containsExactly("\"eq=in\"=piped");
+        assertThat(run("get", "eq=hello").err).contains("raft-client set -- ");
+    }
+
+    @Test
     void scan_lists_children_and_keys_and_counts() {
         client.transaction()
                 .set("ls/a", "1")
