@@ -69,7 +69,7 @@ public final class RequestForwarder implements AutoCloseable {
     /** The paths at which every node of a group responds alike. Others, such as the status, are about the node that is asked. */
     private static final Pattern OF_GROUP =
             Pattern.compile("/submit|/api/v1/(kv|compare-and-set|submit-batch|txn|machine"
-                    + "|sessions|leases|locks|watch|export|backup|restore|transfer)(/.*)?");
+                    + "|sessions|leases|locks|watch|export|rights|backup|restore|transfer)(/.*)?");
 
     /** Nodes use these paths too, and must learn that the group is not here. Unlike other programs, they send no Accept. */
     private static final Pattern OF_MEMBERSHIP = Pattern.compile("/api/v1/(cluster|members)(/.*)?");

@@ -150,6 +150,14 @@ class KeysAndBytesTest {
     }
 
     @Test
+    void a_node_without_the_group_tells_the_rights_in_it() throws IOException {
+        try (InputStream rights =
+                endpoint.resolve("/groups/orders/api/v1/rights").toURL().openStream()) {
+            assertThat(new String(rights.readAllBytes(), UTF_8)).contains("\"write\":[\"\"]");
+        }
+    }
+
+    @Test
     void scan_lists_children_and_keys_and_counts() {
         client.transaction()
                 .set("ls/a", "1")
