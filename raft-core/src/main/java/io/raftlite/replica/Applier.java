@@ -232,21 +232,30 @@ final class Applier {
     /** Applies a command, or returns its first result if it was applied before. */
     private Applied applyOnce(Entry entry, Origin origin, Optional<StoredResult> before, ByteBuffer command) {
         if (before.isPresent()) {
-            requireSame(origin, command);
+            requireSame(origin, command, entry.index());
             return replayed(before.get());
         }
         ByteBuffer result = run(entry, command);
         sessions.store(origin, entry.id(), entry.timeMillis(), result);
         if (origin instanceof Origin.Keyed keyed) {
-            sessions.storeFingerprint(keyed, machine.identity(command.slice()));
+            sessions.storeFingerprint(keyed, machine.identity(context(entry.index()), command.slice()));
         }
         return applied(entry, result);
     }
 
-    private void requireSame(Origin origin, ByteBuffer command) {
-        if (origin instanceof Origin.Keyed keyed) {
-            sessions.requireSame(keyed, machine.identity(command.slice()));
+    /** A fingerprint does not name its version, and the first attempt may precede a rise, so earlier versions are tried too. */
+    private void requireSame(Origin origin, ByteBuffer command, long index) {
+        if (!(origin instanceof Origin.Keyed keyed)) {
+            return;
         }
+        int oldest = machine.declaredVersions().map(Versions::existing).orElse(version.inForce());
+        for (int earlier = oldest; earlier < version.inForce(); earlier++) {
+            ApplyContext before = new ApplyContext(index, timeMillis, earlier);
+            if (sessions.hasFingerprint(keyed, machine.identity(before, command.slice()))) {
+                return;
+            }
+        }
+        sessions.requireSame(keyed, machine.identity(context(index), command.slice()));
     }
 
     private Applied replayed(StoredResult copied) {
@@ -264,7 +273,7 @@ final class Applier {
     Applied storedResult(Origin origin, ByteBuffer command, RaftException refusal) {
         StoredResult first =
                 sessions.recall(origin).orElseThrow(() -> sessions.lastRestore().correct(refusal, timeMillis));
-        requireSame(origin, command);
+        requireSame(origin, command, appliedIndex);
         return replayed(first);
     }
 

@@ -474,6 +474,11 @@ public final class DurableState implements StateMachine {
     }
 
     @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return machine.identity(entry, command);
+    }
+
+    @Override
     public int commandVersion() {
         return machine.commandVersion();
     }

@@ -400,6 +400,12 @@ final class Sessions {
         }
     }
 
+    /** Returns whether the first command with this key had this identity. */
+    boolean hasFingerprint(Origin.Keyed origin, ByteBuffer identity) {
+        KeyedResult first = keys.get(origin.key());
+        return first != null && first.fingerprint() == fingerprint(identity);
+    }
+
     /**
      * Refuses a command if another one has its key, as far as this server knows.
      *

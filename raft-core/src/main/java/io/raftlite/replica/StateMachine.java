@@ -127,6 +127,17 @@ public interface StateMachine {
     }
 
     /**
+     * Returns the identity of a command by the rules of {@code entry.version()}. Checksums of identities are replicated, so a machine
+     * changes these rules only with a new version. The node calls this method; by default, it calls the other one.
+     *
+     * <p>The first attempt of a repeat may precede a rise. So a command also counts as a repeat if its identity in an earlier version
+     * matches; a version that distinguishes more commands must not return the bytes of an earlier one for any command.
+     */
+    default ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return identity(command);
+    }
+
+    /**
      * Returns whether a command that is sent again has the same bytes as before.
      *
      * @deprecated {@link #identity} can also say which part stays the same

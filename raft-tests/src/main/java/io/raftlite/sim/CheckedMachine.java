@@ -92,6 +92,11 @@ final class CheckedMachine implements StateMachine {
     }
 
     @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return inner.identity(entry, command);
+    }
+
+    @Override
     public Snapshot snapshot() {
         checkState();
         Snapshot captured = inner.snapshot();

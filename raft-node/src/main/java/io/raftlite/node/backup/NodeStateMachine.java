@@ -224,6 +224,11 @@ public final class NodeStateMachine implements StateMachine {
     }
 
     @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return machine.identity(entry, command);
+    }
+
+    @Override
     public Snapshot snapshot() {
         return machine.snapshot();
     }

@@ -202,6 +202,11 @@ public final class RestorableMachine implements StateMachine {
     }
 
     @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return machine.identity(entry, command);
+    }
+
+    @Override
     public Optional<Versions> declaredVersions() {
         return machine.declaredVersions();
     }
