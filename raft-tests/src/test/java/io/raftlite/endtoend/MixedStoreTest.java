@@ -10,6 +10,7 @@ import io.raftlite.node.kv.StoreTransaction;
 import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
+import io.raftlite.replica.ApplyContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -84,7 +85,7 @@ class MixedStoreTest {
     }
 
     @Test
-    void results_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release() throws Exception {
+    void results_identities_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release() throws Exception {
         System.out.println("seed " + SEED);
         URL[] jar = {EarlierVersion.build().nodeJar().toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
@@ -96,6 +97,10 @@ class MixedStoreTest {
                 assertThat(current.call("apply", index, index, command.duplicate()))
                         .as("command %d", index)
                         .isEqualTo(earlier.call("apply", index, index, command.duplicate()));
+                assertThat(((KeyValueMachine) current.machine)
+                                .identity(new ApplyContext(index, index, 3), command.duplicate()))
+                        .as("identity %d", index)
+                        .isEqualTo(earlier.call("identity", command.duplicate()));
                 ByteBuffer query = random.nextInt(4) > 0 ? Query.get(key()) : Query.list(part(), key(), 5);
                 assertThat(current.call("query", query.duplicate())).isEqualTo(earlier.call("query", query));
                 if (index % 1_000 == 0) {
@@ -130,13 +135,15 @@ class MixedStoreTest {
     }
 
     private ByteBuffer command() {
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(14)) {
             case 0 -> text("DEL " + key() + " " + key());
             case 1 -> text("INCR " + key());
             case 2 -> text("CAS " + key() + " 7 語");
             case 3 -> ByteBuffer.wrap(("SET a=\u00FF" + part()).getBytes(StandardCharsets.ISO_8859_1));
             case 4 -> random.nextInt(4) > 0 ? LeaseCommand.open(lease(), 1_000) : LeaseCommand.end(lease());
             case 5, 6 -> transaction().encoded();
+            case 7 -> conditionalChange().encoded();
+            case 8 -> text("GET " + key());
             default -> text("SET " + key() + "=" + value());
         };
     }
@@ -151,6 +158,14 @@ class MixedStoreTest {
                 isLeased ? lease() : 0,
                 isLeased ? 0 : 1_000);
         return new StoreTransaction(conditions, List.of(Step.get(key()), expiring, Step.delete(key())));
+    }
+
+    private StoreTransaction conditionalChange() {
+        String key = key();
+        Condition condition =
+                random.nextBoolean() ? Condition.ofValue(key, "7") : Condition.ofVersion(key, random.nextInt(2));
+        Step set = new Step(Action.SET, key, value(), random.nextBoolean() ? lease() : 0, 0);
+        return new StoreTransaction(List.of(condition), List.of(random.nextBoolean() ? set : Step.delete(key)));
     }
 
     private long lease() {

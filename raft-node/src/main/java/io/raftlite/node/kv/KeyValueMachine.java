@@ -2,6 +2,7 @@ package io.raftlite.node.kv;
 
 import io.raftlite.protocol.Content;
 import io.raftlite.protocol.StoreBackup.Header;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
@@ -154,9 +155,9 @@ public final class KeyValueMachine implements StateMachine {
     }
 
     /**
-     * Returns the part of a command that is the same in each retry, to detect a reused idempotency key. That excludes
-     * the id of a new lease, which the receiving node chooses. It also excludes a condition on a single key: logs of
-     * release 1.0 have the change alone, or a {@code GET} if the condition failed.
+     * Returns the identity of a command below version 4, which must stay that of release 1.5. It excludes the ids of leases
+     * that are opened or get keys. It also excludes a condition on a single key: logs of release 1.0 have the change alone,
+     * or a {@code GET} if the condition failed.
      */
     @Override
     public ByteBuffer identity(ByteBuffer command) {
@@ -175,6 +176,31 @@ public final class KeyValueMachine implements StateMachine {
             }
             case RENEW_LEASES, END_LEASE, END_LOAD, REPLACEMENT -> command;
         };
+    }
+
+    /**
+     * Returns the part of a command that is the same in each retry, to detect a reused idempotency key. From version 4 on, that
+     * excludes only entity tags, and the id of a new lease, which the receiving node may have chosen.
+     */
+    @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        CommandKind extended = CommandKind.EXTENDED_TRANSACTION;
+        if (entry.version() < extended.version()) {
+            return identity(command);
+        }
+        ByteBuffer complete = command;
+        if (CommandKind.isTransaction(command)) {
+            complete = StoreTransaction.decode(command).withoutEntityTags();
+        } else if (CommandKind.hasKind(command)) {
+            complete = identity(command);
+        }
+        // No identity of version 3 has this header. Without it, a compare-and-set would pass as the retry of a plain
+        // SET.
+        ByteBuffer header = BinaryFields.of(extended.code(), out -> {});
+        return ByteBuffer.allocate(header.remaining() + complete.remaining())
+                .put(header)
+                .put(complete.duplicate())
+                .flip();
     }
 
     /** Returns whether a valid command may increase the memory of the store. */
@@ -310,7 +336,7 @@ public final class KeyValueMachine implements StateMachine {
             case Query.LIST_OF_LEASES -> list(query, Set.of(Scan.Option.LEASED)).encode();
             case Query.SCAN -> Scan.decode(query).execute(keys, timeMillis).encode();
             case Query.LOAD -> ok(load.id()).encode();
-            case Query.WAITER -> waiter(query).encode();
+            case Query.WAITER -> waiter(WaiterQuery.decode(query)).encode();
             case Query.SAME_WAITERS -> sameWaiters(query).encode();
             case Query.LEASES -> leases(query).encode();
             case Query.UNUSED_LEASES ->
@@ -361,11 +387,15 @@ public final class KeyValueMachine implements StateMachine {
         return new Listing(more ? some.subList(0, Listing.MAX_ITEMS) : some, more);
     }
 
-    private Reply waiter(ByteBuffer query) {
-        String prefix = BinaryFields.readText(query);
-        String key = BinaryFields.readText(query);
+    private Reply waiter(WaiterQuery query) {
+        String prefix = query.prefix();
+        String key = query.key();
         if (!keys.isWaiter(key, prefix)) {
             return new Reply(Reply.Outcome.NOT_FOUND, "", 0);
+        }
+        Value waiter = keys.get(key);
+        if (query.lease() != 0 && waiter != null && waiter.lease() != query.lease()) {
+            return new Reply(Reply.Outcome.NOT_EQUAL, "", 0);
         }
         Iterator<byte[]> queue = keys.from(PackedItem.probe(StoreTransaction.appendedKey(prefix, 0)));
         long ahead = 0;

@@ -92,6 +92,11 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
                     : this;
         }
 
+        /** No entity tag has the version 0, which a compare-and-set without an expected value requires. */
+        private boolean mayBeEntityTag() {
+            return test == Test.OTHER_VERSION || (test == Test.VERSION && !versions.contains(0L));
+        }
+
         private static Content digest(Content value) {
             return Content.of(ByteString.of(value.bytes()).sha256().hex());
         }
@@ -375,7 +380,7 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         return key;
     }
 
-    /** Returns what is the same in each retry: the transaction without lease ids, or the equivalent plain command. */
+    /** Returns the identity below version 4: the transaction without lease ids, or the equivalent plain command. */
     ByteBuffer identity() {
         if (steps.size() == 1 && isPlain(steps.get(0))) {
             return steps.get(0).command();
@@ -388,6 +393,21 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
 
     private boolean isPlain(Step only) {
         return only.isText() && conditions.stream().allMatch(condition -> condition.key.equals(only.key));
+    }
+
+    /**
+     * Returns the command of the same request without the entity tags in its headers. A node turns them into versions by what it
+     * knows of the cluster's incarnation, so the attempts of one request may differ in them.
+     */
+    ByteBuffer withoutEntityTags() {
+        if (steps.size() != 1 || (steps.get(0).action != Action.SET && steps.get(0).action != Action.DELETE)) {
+            return encoded();
+        }
+        Step only = steps.get(0);
+        List<Condition> others = conditions.stream()
+                .filter(condition -> !condition.key.equals(only.key) || !condition.mayBeEntityTag())
+                .toList();
+        return others.isEmpty() ? only.command() : new StoreTransaction(others, steps).encoded();
     }
 
     /** Returns whether the transaction may increase the memory of the store. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -77,14 +78,20 @@ final class LeaseHandlers {
             return openAll(request, body.texts("leases"), ttlMillis);
         }
         long wanted = body.text("lease").map(LeaseId::parse).orElseGet(LeaseId::random);
-        return open(
-                request,
-                List.of(wanted),
-                () -> writes.write(request, LeaseCommand.open(wanted, ttlMillis), applied -> new JsonBuilder()
-                        .put("lease", LeaseId.format(number(applied)))
-                        .put("ttlMillis", ttlMillis)
-                        .put("index", applied.index())
-                        .response()));
+        boolean isChosen = body.text("lease").isPresent();
+        ByteBuffer command = LeaseCommand.open(wanted, ttlMillis);
+        Function<Applied, ApiResponse> response = applied -> {
+            // The command does not say who chose the id, so its fingerprint omits it.
+            if (isChosen && number(applied) != wanted) {
+                return writes.reusedKey();
+            }
+            return new JsonBuilder()
+                    .put("lease", LeaseId.format(number(applied)))
+                    .put("ttlMillis", ttlMillis)
+                    .put("index", applied.index())
+                    .response();
+        };
+        return open(request, List.of(wanted), () -> writes.write(request, command, response));
     }
 
     private CompletableFuture<ApiResponse> open(

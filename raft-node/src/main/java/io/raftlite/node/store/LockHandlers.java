@@ -23,6 +23,7 @@ import io.raftlite.node.kv.StoreTransaction.Action;
 import io.raftlite.node.kv.StoreTransaction.Condition;
 import io.raftlite.node.kv.StoreTransaction.Step;
 import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.node.kv.WaiterQuery;
 import io.raftlite.protocol.Content;
 import io.raftlite.replica.Applied;
 import io.raftlite.replica.Consistency;
@@ -61,8 +62,12 @@ final class LockHandlers {
         this.watches = watches;
     }
 
-    /** A client in the queue of a lock; the first one holds it. */
-    private record LockWaiter(String queue, long token) {
+    /**
+     * A client in the queue of a lock; the first one holds it.
+     *
+     * @param lease the lease that it must have; 0 if the request names none
+     */
+    private record LockWaiter(String queue, long token, long lease) {
         private static LockWaiter of(ApiRequest request) {
             String text = request.lastOfPath();
             int slash = text.lastIndexOf('/');
@@ -73,7 +78,7 @@ final class LockHandlers {
             }
             String queue = Command.requireKey(text.substring(0, slash + 1));
             request.sender().rights().requireKey(TokenRole.WRITE, queue);
-            return new LockWaiter(queue, Long.parseLong(token));
+            return new LockWaiter(queue, Long.parseLong(token), 0);
         }
 
         private String key() {
@@ -129,7 +134,7 @@ final class LockHandlers {
         if (result.outcome() != StoreTransactionResult.Outcome.DONE) {
             return completedFuture(TransactionHandlers.refusal(result, gateway.members()));
         }
-        LockWaiter waiter = new LockWaiter(step.key(), applied.index());
+        LockWaiter waiter = new LockWaiter(step.key(), applied.index(), step.lease());
         // The key before this one need not be a waiter.
         boolean isFirst = result.items().stream().allMatch(item -> item.value().isEmpty());
         // A repeated request gets its first result, and waiters may have left since.
@@ -158,7 +163,8 @@ final class LockHandlers {
                                 ? index
                                 : Long.parseLong(
                                         same.get(0).key().substring(step.key().length()));
-                        return poll(request, new LockWaiter(step.key(), token), Consistency.STALE, index, deadline);
+                        LockWaiter first = new LockWaiter(step.key(), token, 0);
+                        return poll(request, first, Consistency.STALE, index, deadline);
                     }
                     StoreTransaction removal = new StoreTransaction(
                             List.of(Condition.ofVersion(
@@ -186,7 +192,7 @@ final class LockHandlers {
             ApiRequest request, LockWaiter waiter, Consistency consistency, long minIndex, long deadline) {
         return gateway.node()
                 .calls()
-                .read(Query.place(waiter.queue, waiter.key()), consistency, minIndex)
+                .read(new WaiterQuery(waiter.queue, waiter.key(), waiter.lease).encoded(), consistency, minIndex)
                 .thenCompose(applied -> polled(request, waiter, applied, deadline));
     }
 
@@ -196,6 +202,10 @@ final class LockHandlers {
         if (reply.outcome() == Reply.Outcome.NOT_FOUND) {
             return completedFuture(Problem.LEASE_EXPIRED.response(
                     "the waiter " + waiter.token + " in the queue of this lock no longer exists", gateway.members()));
+        }
+        // A fingerprint from before version 4 omits the lease, so the first result may be that of another client.
+        if (reply.outcome() == Reply.Outcome.NOT_EQUAL) {
+            return completedFuture(writes.reusedKey());
         }
         long leftNanos = deadline - System.nanoTime();
         if (reply.version() == 0 || leftNanos <= 0) {

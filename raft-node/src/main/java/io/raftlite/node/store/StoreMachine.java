@@ -256,6 +256,11 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
+    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
+        return machine.identity(entry, command);
+    }
+
+    @Override
     public Optional<Versions> declaredVersions() {
         return Optional.of(CommandKind.VERSIONS);
     }

@@ -234,10 +234,14 @@ final class StoreWrites {
      */
     private CompletableFuture<ApiResponse> unreadable(Throwable failure, Origin origin) {
         return origin instanceof Origin.Keyed && failure.getCause() instanceof IllegalArgumentException
-                ? completedFuture(Problem.INVALID_COMMAND.response(
-                        "this idempotency key was used for another command before; nothing was done. Use a new one",
-                        members))
+                ? completedFuture(reusedKey())
                 : CompletableFuture.failedFuture(failure);
+    }
+
+    /** Returns the refusal of a request that got the result of another one. */
+    ApiResponse reusedKey() {
+        return Problem.INVALID_COMMAND.response(
+                "this idempotency key was used for another command before; nothing was done. Use a new one", members);
     }
 
     /** Drops the current value from the store's refusal if there is no memory for the response. */
