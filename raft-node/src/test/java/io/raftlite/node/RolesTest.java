@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The table of roles and routes at a node with groups, over HTTP and on a stream of batches. The table is written out, so that
- * it also detects a route with the wrong permission.
+ * it also detects a route with the wrong permission. Its routes are also tried with an idempotency key.
  */
 class RolesTest {
     private static final String NOBODY = "nobody";
@@ -97,6 +97,33 @@ class RolesTest {
             "/groups/orders/api/v1/submit-batch",
             "/groups/sums/api/v1/machine/submit",
             "/groups/sums/api/v1/machine/read");
+
+    /** The routes that honour an idempotency key, each with a valid query and body. */
+    private static final Map<String, List<String>> HONOUR_KEYS = Map.ofEntries(
+            Map.entry("POST /submit", List.of("", "{\"command\":\"INCR n\"}")),
+            Map.entry("POST /api/v1/txn", List.of("", "{\"then\":[{\"get\":\"n\"}]}")),
+            Map.entry("POST /api/v1/compare-and-set", List.of("", "{\"key\":\"n\",\"value\":\"1\"}")),
+            Map.entry("PUT /api/v1/kv/{key}", List.of("", "1")),
+            Map.entry("POST /api/v1/kv/{key}", List.of("", "{\"value\":\"1\"}")),
+            Map.entry("DELETE /api/v1/kv/{key}", List.of("", "")),
+            Map.entry("POST /api/v1/leases", List.of("", "{\"ttl\":\"1m\"}")),
+            Map.entry("POST /api/v1/leases/renew", List.of("", "{\"leases\":[\"0123456789abcdef\"]}")),
+            Map.entry("DELETE /api/v1/leases/{lease}", List.of("", "")),
+            Map.entry("PUT /api/v1/locks/{name}", List.of("?lease=0123456789abcdef", "{\"value\":\"1\"}")),
+            Map.entry("DELETE /api/v1/locks/{name}", List.of("", "")),
+            Map.entry("POST /api/v1/machine/submit", List.of("", "12345678")));
+
+    /** The routes that ignore an idempotency key, because a repeat changes neither keys, nor members, nor groups. */
+    private static final Set<String> HARMLESS_TO_REPEAT = Set.of(
+            "POST /api/v1/machine/read",
+            "POST /api/v1/sessions",
+            "DELETE /api/v1/leases",
+            "POST /api/v1/members/upgrade",
+            "POST /api/v1/transfer",
+            "POST /api/v1/snapshot",
+            "POST /api/v1/log",
+            "PUT /api/v1/drain",
+            "DELETE /api/v1/drain");
 
     private static final URI ADDRESS = URI.create("http://localhost:" + FreePorts.next());
     private static final HttpClient HTTP =
@@ -237,6 +264,39 @@ class RolesTest {
                 assertThat(status(stream, row.target())).as(row.toString()).isEqualTo(isServed ? 200 : DECLINED);
             }
         }
+    }
+
+    @Test
+    void every_write_honours_an_idempotency_key_or_is_harmless_to_repeat_or_refuses_the_key() throws Exception {
+        sendWithKey("PUT", "/groups/orders/api/v1/kv/first", "use");
+        sendWithKey("POST", "/groups/sums/api/v1/machine/submit", "firstuse");
+
+        for (Row row : rows().stream().filter(row -> !row.method.equals("GET")).toList()) {
+            String route = row.toString().replaceFirst(" /groups/\\w+", " ");
+            String body = route.endsWith("/submit-batch") ? "{\"command\":\"INCR n\"}" : "";
+            List<String> request = HONOUR_KEYS.getOrDefault(route, List.of("", body));
+            String target = row.target().replace("leases/other", "leases/0123456789abcdef") + request.get(0);
+
+            String response = sendWithKey(row.method, target, request.get(1));
+
+            if (HONOUR_KEYS.containsKey(route)) {
+                assertThat(response).as(row.toString()).contains("was used for another command");
+            } else if (HARMLESS_TO_REPEAT.contains(route)) {
+                assertThat(response).as(row.toString()).doesNotContain("Idempotency-Key");
+            } else {
+                assertThat(response).as(row.toString()).containsPattern("(not take|cannot have an) Idempotency-Key");
+            }
+        }
+    }
+
+    private static String sendWithKey(String method, String target, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(ADDRESS.resolve(target))
+                .header("Authorization", "Bearer " + TOKENS.get("admin"))
+                .header("Idempotency-Key", "used")
+                .method(method, BodyPublishers.ofString(body))
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        return HTTP.send(request, BodyHandlers.ofString()).body();
     }
 
     private static String upgrade(Socket stream, String client) throws IOException {

@@ -49,6 +49,7 @@ final class ForwardedRequest implements TargetMonitor.Request {
             Headers.AUTHORIZATION_STRING,
             Headers.CONTENT_TYPE_STRING,
             Headers.CONTENT_ENCODING_STRING,
+            Headers.CONTENT_RANGE_STRING,
             Headers.IF_MATCH_STRING,
             Headers.IF_NONE_MATCH_STRING,
             ApiRequest.IDEMPOTENCY_KEY,

@@ -78,9 +78,8 @@ public enum Parameter {
         return !advice.isEmpty();
     }
 
-    IllegalArgumentException notTakenBy(Route route) {
-        return new IllegalArgumentException(
-                route.method() + " " + route.path() + " does not take " + word + ", so nothing was done: " + advice);
+    String advice() {
+        return advice;
     }
 
     /**

@@ -54,6 +54,7 @@ record QueryString(Map<Parameter, String> values, String pathAndQuery) {
     }
 
     private static void requireHarmless(String name, Route route) {
+        ForeignOptions.advice(name).ifPresent(advice -> route.refuseIfWrite(name, advice));
         for (Parameter known : OF_WRITES) {
             if (!known.toString().equalsIgnoreCase(name)) {
                 continue;

@@ -1,7 +1,10 @@
 package io.raftlite.node.http;
 
+import io.raftlite.protocol.DrainResponse;
+import io.raftlite.protocol.UpgradeResponse;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -20,6 +23,15 @@ public record Route(
         List<Parameter> parameters,
         Optional<Function<ApiRequest, Optional<ApiResponse>>> upload,
         Function<ApiRequest, CompletableFuture<ApiResponse>> handler) {
+    /** The administrative writes whose repetition changes neither keys, nor members, nor groups. */
+    private static final Set<String> HARMLESS_TO_REPEAT = Set.of(
+            "/api/v1/snapshot",
+            UpgradeResponse.PATH,
+            "/api/v1/transfer",
+            DrainResponse.PATH,
+            "/api/v1/log",
+            "/api/v1/leases");
+
     public Route {
         if (parameters.contains(Parameter.WAIT) && WaitingRoute.at(path).isEmpty()) {
             throw new IllegalArgumentException(
@@ -38,9 +50,26 @@ public record Route(
 
     /** Refuses a parameter that changes the meaning of writes, if this route may write and does not take it. */
     void requireNotDropped(Parameter given) {
-        boolean onlyReads = method.equals("GET") || permission == Permission.READ_ALL;
-        if (!onlyReads && !parameters.contains(given)) {
-            throw given.notTakenBy(this);
+        if (!parameters.contains(given)) {
+            refuseIfWrite(given.toString(), given.advice());
+        }
+    }
+
+    /** Refuses an idempotency key if the route would execute a repeat again, and that could undo a later change. */
+    void requireSafeToRepeat() {
+        if (isAdministrative() && !HARMLESS_TO_REPEAT.contains(path)) {
+            refuseIfWrite(
+                    ApiRequest.IDEMPOTENCY_KEY,
+                    "a repeat would be executed again, and could undo later changes. Send it without that header,"
+                            + " and check its effect before you repeat it");
+        }
+    }
+
+    /** Refuses a parameter or header that the route does not take, unless the route only reads. */
+    void refuseIfWrite(String given, String advice) {
+        if (!method.equals("GET") && permission != Permission.READ_ALL) {
+            throw new IllegalArgumentException(
+                    method + " " + path + " does not take " + given + ", so nothing was done: " + advice);
         }
     }
 

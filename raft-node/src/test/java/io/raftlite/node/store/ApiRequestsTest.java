@@ -42,6 +42,44 @@ class ApiRequestsTest {
 
     @ParameterizedTest
     @CsvSource({
+        "PUT,cas=0,If-None-Match: *",
+        "DELETE,cas=7,If-Match",
+        "PUT,prevExist=false,If-None-Match: *",
+        "PUT,previndex=7,If-Match",
+        "PUT,prevValue=x,/api/v1/compare-and-set",
+        "PUT,acquire=4ca8e74b,/api/v1/locks",
+        "PUT,release=4ca8e74b,/api/v1/locks",
+        "DELETE,recurse,deletePrefix",
+        "DELETE,recursive=true,deletePrefix",
+        "DELETE,range_end=z,deletePrefix",
+        "PUT,refresh=true&ttl=5s,/api/v1/leases/renew",
+        "PUT,value=x,as the body",
+        "PUT,flags=42,into its value",
+        "PUT,dc=east,groups"
+    })
+    void write_with_an_option_of_consul_or_etcd_is_refused_and_a_read_is_not(String method, String query, String ours)
+            throws Exception {
+        cluster.send("PUT", "/api/v1/kv/slot", "first");
+
+        HttpResponse<String> refused = cluster.send(method, "/api/v1/kv/slot?" + query, "second");
+
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(refused.body()).contains("nothing was done", ours);
+        assertThat(cluster.send("GET", "/api/v1/kv/slot?raw&" + query, "").body())
+                .isEqualTo("first");
+    }
+
+    @Test
+    void part_of_a_value_does_not_replace_the_whole() throws Exception {
+        HttpResponse<String> refused =
+                cluster.sendWithHeader("PUT", "/api/v1/kv/part", "ab", "Content-Range", "bytes 2-3/10");
+
+        assertThat(refused.body()).contains("does not take Content-Range");
+        assertThat(cluster.send("GET", "/api/v1/kv/part", "").statusCode()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "a;b,a;b",
         "a%3Bb2,a;b2",
         "c%2Fd,c/d",
