@@ -81,6 +81,8 @@ final class SnapshotInterval {
         }
         long usualBytes = lastSizeBytes * 2 / 3;
         return bytes
-                >= (lastSizeBytes < LARGE_BYTES ? usualBytes : share * Math.max(fixedBytes / LEAST_SHARE, usualBytes));
+                >= (lastSizeBytes < LARGE_BYTES
+                        ? usualBytes
+                        : share * Math.max(fixedBytes / LEAST_SHARE, (double) usualBytes));
     }
 }

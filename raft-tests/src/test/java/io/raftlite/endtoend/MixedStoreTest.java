@@ -169,7 +169,7 @@ class MixedStoreTest {
     }
 
     private long lease() {
-        return 1 + random.nextInt(100);
+        return random.nextLong(1, 101);
     }
 
     private String key() {

@@ -46,7 +46,7 @@ public final class Content {
         return of(text);
     }
 
-    /** @throws IllegalArgumentException if it is not base64 */
+    /** Decodes base64, or throws {@link IllegalArgumentException}. */
     public static Content ofBase64(String base64) {
         return of(Base64.getDecoder().decode(base64));
     }
@@ -55,7 +55,7 @@ public final class Content {
         return isBinary;
     }
 
-    /** @throws IllegalStateException if it is binary */
+    /** Returns the text; throws {@link IllegalStateException} if the content is binary. */
     public String text() {
         if (isBinary) {
             throw new IllegalStateException("broken invariant: a binary value is not read as text");

@@ -85,7 +85,7 @@ final class ItemTree implements Iterable<byte[]> {
     /** A null stands for a limit beyond all keys of the node. */
     private static long countBetween(TreeNode node, byte @Nullable [] first, byte @Nullable [] end) {
         if (node.isLeaf()) {
-            return (end == null ? node.count() : node.ceiling(end)) - (first == null ? 0 : node.ceiling(first));
+            return (long) (end == null ? node.count() : node.ceiling(end)) - (first == null ? 0 : node.ceiling(first));
         }
         int from = first == null ? 0 : Math.max(0, node.floor(first));
         int to = end == null ? node.count() - 1 : node.floor(end);

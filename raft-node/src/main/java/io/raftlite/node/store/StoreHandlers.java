@@ -51,7 +51,6 @@ import java.util.function.Function;
  * The routes of the store's API. For an invalid request they throw an {@link IllegalArgumentException} with the reason.
  */
 final class StoreHandlers {
-    private static final int DEFAULT_LIMIT = 100;
     private static final String VALUE_FORM =
             "the body must be a JSON object like {\"value\":\"text\"}; for plain text, use PUT on a key and POST on a lock";
     private static final String COMPARE_FORM =
