@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -113,12 +114,15 @@ class RolesTest {
             Map.entry("DELETE /api/v1/locks/{name}", List.of("", "")),
             Map.entry("POST /api/v1/machine/submit", List.of("", "12345678")));
 
+    /** Changes of members and groups have never had an idempotency key; the manual says how to repeat them. */
+    private static final Pattern WITHOUT_KEYS =
+            Pattern.compile("\\w+ /api/v1/(members|groups|leftovers|damaged|trash|recover|restore/).*");
+
     /** The routes that ignore an idempotency key, because a repeat changes neither keys, nor members, nor groups. */
     private static final Set<String> HARMLESS_TO_REPEAT = Set.of(
             "POST /api/v1/machine/read",
             "POST /api/v1/sessions",
             "DELETE /api/v1/leases",
-            "POST /api/v1/members/upgrade",
             "POST /api/v1/transfer",
             "POST /api/v1/snapshot",
             "POST /api/v1/log",
@@ -281,8 +285,12 @@ class RolesTest {
 
             if (HONOUR_KEYS.containsKey(route)) {
                 assertThat(response).as(row.toString()).contains("was used for another command");
-            } else if (HARMLESS_TO_REPEAT.contains(route)) {
+            } else if (HARMLESS_TO_REPEAT.contains(route)
+                    || WITHOUT_KEYS.matcher(route).matches()) {
                 assertThat(response).as(row.toString()).doesNotContain("Idempotency-Key");
+            } else if (row.toString().endsWith("/orders/api/v1/restore")) {
+                // ApiBackupTest repeats a restore with a real backup.
+                assertThat(response).as(row.toString()).contains("bad-backup");
             } else {
                 assertThat(response).as(row.toString()).containsPattern("(not take|cannot have an) Idempotency-Key");
             }

@@ -269,6 +269,12 @@ public final class AdminHandlers {
     /** Blocks the calling thread. */
     CompletableFuture<ApiResponse> restore(ApiRequest request) {
         Path file = request.file().orElseThrow(() -> new IllegalArgumentException("the body must be a backup"));
+        if (!request.idempotencyKey().isEmpty()) {
+            // The key would need a command that changes nothing, and only the store is known to have one.
+            throw new IllegalArgumentException(
+                    "the restore of this state machine does not take Idempotency-Key, so nothing"
+                            + " was done. Send it without that header, and check its effect before you repeat it");
+        }
         try {
             // Only the state machine knows whether it holds data, so every restore needs the confirmation.
             if (!request.has(Parameter.FORCE)) {

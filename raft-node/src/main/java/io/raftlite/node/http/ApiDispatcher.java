@@ -341,10 +341,6 @@ public final class ApiDispatcher implements HttpHandler {
         if (exchange.getRequestHeaders().contains(Headers.CONTENT_RANGE)) {
             route.refuseIfWrite(Headers.CONTENT_RANGE_STRING, "send the whole value, without that header");
         }
-        String idempotencyKey = header(exchange, IDEMPOTENCY_KEY);
-        if (!idempotencyKey.isEmpty()) {
-            route.requireSafeToRepeat();
-        }
         return new ApiRequest(
                 exchange.getRequestMethod().toString(),
                 query.pathAndQuery(),
@@ -352,7 +348,7 @@ public final class ApiDispatcher implements HttpHandler {
                 ByteBuffer.wrap(body),
                 file,
                 mediaType(header(exchange, Headers.CONTENT_TYPE)),
-                idempotencyKey,
+                header(exchange, IDEMPOTENCY_KEY),
                 condition,
                 header(exchange, Headers.ACCEPT),
                 Requester.of(exchange).at(exchange));

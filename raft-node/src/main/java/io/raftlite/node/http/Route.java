@@ -1,10 +1,7 @@
 package io.raftlite.node.http;
 
-import io.raftlite.protocol.DrainResponse;
-import io.raftlite.protocol.UpgradeResponse;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -23,15 +20,6 @@ public record Route(
         List<Parameter> parameters,
         Optional<Function<ApiRequest, Optional<ApiResponse>>> upload,
         Function<ApiRequest, CompletableFuture<ApiResponse>> handler) {
-    /** The administrative writes whose repetition changes neither keys, nor members, nor groups. */
-    private static final Set<String> HARMLESS_TO_REPEAT = Set.of(
-            "/api/v1/snapshot",
-            UpgradeResponse.PATH,
-            "/api/v1/transfer",
-            DrainResponse.PATH,
-            "/api/v1/log",
-            "/api/v1/leases");
-
     public Route {
         if (parameters.contains(Parameter.WAIT) && WaitingRoute.at(path).isEmpty()) {
             throw new IllegalArgumentException(
@@ -52,16 +40,6 @@ public record Route(
     void requireNotDropped(Parameter given) {
         if (!parameters.contains(given)) {
             refuseIfWrite(given.toString(), given.advice());
-        }
-    }
-
-    /** Refuses an idempotency key if the route would execute a repeat again, and that could undo a later change. */
-    void requireSafeToRepeat() {
-        if (isAdministrative() && !HARMLESS_TO_REPEAT.contains(path)) {
-            refuseIfWrite(
-                    ApiRequest.IDEMPOTENCY_KEY,
-                    "a repeat would be executed again, and could undo later changes. Send it without that header,"
-                            + " and check its effect before you repeat it");
         }
     }
 

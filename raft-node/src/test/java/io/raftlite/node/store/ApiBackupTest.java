@@ -5,10 +5,13 @@ import static io.raftlite.node.store.ApiResponses.good;
 import static io.raftlite.node.store.ApiResponses.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -152,6 +155,24 @@ class ApiBackupTest {
         good(cluster.restore("?force=true", backup));
 
         assertThat(items(cluster)).isEqualTo("[a=1, login=ann]");
+    }
+
+    @Test
+    void a_restore_that_is_repeated_with_its_idempotency_key_erases_no_later_write() throws Exception {
+        cluster.submit("SET a=1");
+        byte[] backup = cluster.backup();
+        Map<String, JsonElement> key = Map.of("Idempotency-Key", new JsonPrimitive("monday"));
+        assertThat(cluster.send("POST", "/api/v1/restore?force=true", key, backup)
+                        .statusCode())
+                .isEqualTo(200);
+        cluster.submit("SET later=2");
+
+        HttpResponse<byte[]> repeated = cluster.send("POST", "/api/v1/restore?force=true", key, backup);
+
+        assertThat(repeated.body())
+                .asString(StandardCharsets.UTF_8)
+                .contains("\"code\":\"restored\"", "this one has done nothing");
+        assertThat(items(cluster)).isEqualTo("[a=1, later=2]");
     }
 
     @Test
