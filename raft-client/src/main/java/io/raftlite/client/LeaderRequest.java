@@ -276,6 +276,7 @@ final class LeaderRequest implements Attempt.Reply {
         note(node, problem.detail());
         lastCode = problem.code();
         lastHint = problem.hint();
+        endpoints.onRefusal(problem);
         if (problem.code().equals("no-leader")) {
             refreshMembers.accept(node);
         }
@@ -283,7 +284,7 @@ final class LeaderRequest implements Attempt.Reply {
         if (isCertain) {
             leaderWaitNanos = Math.max(leaderWaitNanos, System.nanoTime() - begunNanos);
         }
-        if (!isCertain || !isBusy(problem.code())) {
+        if (!isCertain || !NodeResponse.Problem.isBusy(problem.code())) {
             endpoints.forget(node);
         }
         if (isCertain) {
@@ -334,11 +335,6 @@ final class LeaderRequest implements Attempt.Reply {
                         "send the bytes that this state machine takes: RaftClient.submit(ByteBuffer)");
             case NODE -> new Refused(reason + "it may run an earlier version", NO_PATH, problem.hint());
         };
-    }
-
-    /** Returns whether this problem means that the leader is overloaded or full, but still leads. */
-    private static boolean isBusy(String code) {
-        return code.equals("overloaded") || code.equals("disk-full") || code.equals("memory-full");
     }
 
     private void onNotLeader(NodeResponse response, NodeResponse.Problem problem) {
@@ -461,7 +457,7 @@ final class LeaderRequest implements Attempt.Reply {
         String all = reasons.entrySet().stream()
                 .map(reason -> reason.getKey() + ": " + reason.getValue())
                 .collect(Collectors.joining("; "));
-        if (isBusy(lastCode)) {
+        if (NodeResponse.Problem.isBusy(lastCode)) {
             return new Refused(
                     "the cluster did not take the request within " + Durations.format(deadline.timeout()) + ": " + all,
                     lastCode,

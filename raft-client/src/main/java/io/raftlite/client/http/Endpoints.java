@@ -29,6 +29,9 @@ public final class Endpoints {
     private @Nullable URI leader;
     private volatile boolean hasFailed = true;
     private volatile long learnedNanos = System.nanoTime();
+    private volatile @Nullable Refusal lastRefusal;
+
+    private record Refusal(NodeResponse.Problem problem, long atNanos) {}
 
     public Endpoints(List<URI> given) {
         this(given, new LinkedHashSet<>());
@@ -137,6 +140,18 @@ public final class Endpoints {
         if (canReach(node)) {
             leader = node;
         }
+    }
+
+    /** Records a problem after which a request is tried again, so that a caller who stops waiting can report it. */
+    public void onRefusal(NodeResponse.Problem problem) {
+        lastRefusal = new Refusal(problem, System.nanoTime());
+    }
+
+    /** Returns the last problem given to {@link #onRefusal}, unless it is older than {@code maxAgeNanos}. */
+    public Optional<NodeResponse.Problem> lastRefusal(long maxAgeNanos) {
+        return Optional.ofNullable(lastRefusal)
+                .filter(refusal -> System.nanoTime() - refusal.atNanos <= maxAgeNanos)
+                .map(Refusal::problem);
     }
 
     /** Records that a node has failed or does not lead, and forgets the leader if that is the same. */

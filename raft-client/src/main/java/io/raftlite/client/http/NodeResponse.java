@@ -74,6 +74,11 @@ public record NodeResponse(
         public boolean isNotApplied() {
             return outcome.equals("not-applied");
         }
+
+        /** Returns whether a code means that the leader is overloaded or full, but still leads. */
+        public static boolean isBusy(String code) {
+            return code.equals("overloaded") || code.equals("disk-full") || code.equals("memory-full");
+        }
     }
 
     public NodeResponse(URI from, int status, String location, String body) {

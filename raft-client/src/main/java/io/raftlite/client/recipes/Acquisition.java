@@ -2,10 +2,13 @@ package io.raftlite.client.recipes;
 
 import io.raftlite.client.Lease;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
+import io.raftlite.client.http.NodeResponse.Problem;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -81,13 +84,29 @@ final class Acquisition {
     /** Waits for a response of the cluster. */
     <T> T await(CompletableFuture<T> call) {
         if (!RecipeSupport.completesWithin(call, nanosUntil(timeout))) {
-            throw new Unavailable(
-                    "'" + name + "' was not acquired: the cluster has not responded within " + timeout.toMillis()
-                            + " ms",
-                    "unreachable",
-                    "see whether a majority of the nodes is up");
+            throw timedOut();
         }
         return RecipeSupport.await(call);
+    }
+
+    /** Returns the error for a request that the client still retries. An older refusal than its timeout is of another request. */
+    private RaftClientException timedOut() {
+        long maxAgeNanos =
+                Math.min(System.nanoTime() - startNanos, client.timeout().toNanos());
+        Optional<Problem> refusal = client.admin().requests().endpoints().lastRefusal(maxAgeNanos);
+        if (refusal.isPresent() && Problem.isBusy(refusal.get().code())) {
+            return new Refused(
+                    "'" + name + "' was not acquired within " + timeout.toMillis() + " ms: "
+                            + refusal.get().detail(),
+                    refusal.get().code(),
+                    refusal.get().hint());
+        }
+        return new Unavailable(
+                "'" + name + "' was not acquired: the cluster has not responded within " + timeout.toMillis() + " ms"
+                        + refusal.map(last -> "; the last refusal: " + last.detail())
+                                .orElse(""),
+                "unreachable",
+                "see whether a majority of the nodes is up");
     }
 
     /** Waits for cleanup, also on an interrupted thread: its program may be about to end. */

@@ -55,6 +55,7 @@ public final class Lock implements AutoCloseable {
      * @throws Unavailable with the code {@code lock-held} if another one still holds it after that time, or this thread
      *     does, and with the code {@code interrupted} if this thread is interrupted. Other codes mean that the cluster
      *     could not be reached. The lock is then not held; the client leaves the queue, if need be in the background.
+     * @throws io.raftlite.client.RaftClientException.Refused if the cluster is still full or overloaded after that time
      */
     public static Lock acquire(RaftClient client, String name, Duration atMost) {
         return acquire(client, name, atMost, RecipeSupport.TTL);

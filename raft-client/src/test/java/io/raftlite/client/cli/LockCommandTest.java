@@ -36,6 +36,16 @@ class LockCommandTest {
         assertThat(node.received(LOCKS).get(0).pathAndQuery()).doesNotContain("wait=");
     }
 
+    @Test
+    void a_wait_at_a_full_store_ends_with_the_refusal() {
+        node.on(LOCKS, FakeNode.problem(507, "memory-full", "not-applied", true));
+
+        assertThat(cli.run("lock", "jobs", "--wait", "1s", "--timeout", "1m", "--", "date"))
+                .isEqualTo(5);
+
+        assertThat(cli.err()).contains("it is memory-full", "hint: look").doesNotContain("majority");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"lock", "elect"})
     void help_says_once_that_it_shows_the_usage(String command) {
