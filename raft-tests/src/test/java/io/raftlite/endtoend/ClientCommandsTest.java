@@ -119,6 +119,8 @@ class ClientCommandsTest {
             assertThat(shell("sh rc set name \"$(printf 'J\\303\\274rgen  B')\"", environment))
                     .isEqualTo("OK");
             assertThat(shell("sh rc get name", environment)).isEqualTo("Jürgen  B");
+            assertThat(shell("sh rc lock job -- sh -c 'echo $LC_ALL$RAFT_CALLER_LC_ALL'", environment))
+                    .isEqualTo("C");
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftlite.client.cli;
 
 import io.raftlite.common.Platform;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,12 @@ final class ChildProcess {
     /** How long a process may take to exit after SIGTERM, before it is killed. */
     private static final long GRACE_SECONDS = 5;
 
+    /** The launcher sets LC_ALL for Java alone, and keeps the caller's value here; it is empty if there was none. */
+    private static final String CALLER_LOCALE = "RAFT_CALLER_LC_ALL";
+
+    /** A byte takes up to five characters when it is escaped, and Linux limits a variable to 128 KiB. */
+    private static final int PART_BYTES = 24 << 10;
+
     private final ProcessBuilder builder;
     private volatile @Nullable Process process;
     private volatile boolean isTerminated;
@@ -24,6 +31,10 @@ final class ChildProcess {
         this.builder = new ProcessBuilder(command).inheritIO();
         builder.environment().keySet().removeAll(Contexts.VARIABLES);
         builder.environment().putAll(cluster);
+        String locale = builder.environment().remove(CALLER_LOCALE);
+        if (locale != null) {
+            builder.environment().compute("LC_ALL", (name, forced) -> locale.isEmpty() ? null : locale);
+        }
     }
 
     static ChildProcess ofShell(String command, Map<String, String> cluster) {
@@ -37,7 +48,7 @@ final class ChildProcess {
      * @throws UsageException if there is no such command
      */
     int run(Map<String, String> variables) throws InterruptedException {
-        builder.environment().putAll(variables);
+        putAll(variables);
         Process started;
         synchronized (this) {
             if (isTerminated) {
@@ -63,6 +74,47 @@ final class ChildProcess {
             guard.ifPresent(OrphanGuard::close);
             removeHook(hook);
         }
+    }
+
+    /**
+     * Sets variables in UTF-8. Java would encode them as the locale says, with a ? for every other character. So those beyond ASCII
+     * travel as escaped assignments, which a shell executes before it becomes the command. Arguments would be visible to all users.
+     */
+    private void putAll(Map<String, String> variables) {
+        StringBuilder assignments = new StringBuilder();
+        variables.forEach((name, value) -> {
+            if (Platform.IS_WINDOWS || value.chars().allMatch(character -> character < 0x80)) {
+                builder.environment().put(name, value);
+            } else {
+                assignments.append("export " + name + "='" + value.replace("'", "'\\''") + "';");
+            }
+        });
+        byte[] bytes = assignments.toString().getBytes(StandardCharsets.UTF_8);
+        List<String> parts = new ArrayList<>();
+        for (int start = 0; start < bytes.length; start += PART_BYTES) {
+            String part = "RAFT_ESCAPED_" + parts.size();
+            parts.add(part);
+            builder.environment().put(part, escaped(bytes, start, Math.min(bytes.length, start + PART_BYTES)));
+        }
+        if (!parts.isEmpty()) {
+            String script = "eval \"$(printf %b \"$" + String.join("\" \"$", parts) + "\")\" && unset "
+                    + String.join(" ", parts) + " && exec \"$@\"";
+            builder.command(Stream.concat(Stream.of("sh", "-c", script, "sh"), builder.command().stream())
+                    .toList());
+        }
+    }
+
+    /** Returns bytes in ASCII, as {@code printf %b} reads them. */
+    private static String escaped(byte[] bytes, int start, int end) {
+        StringBuilder text = new StringBuilder();
+        for (int i = start; i < end; i++) {
+            if (bytes[i] < 0) {
+                text.append("\\0").append(Integer.toOctalString(bytes[i] & 0xFF));
+            } else {
+                text.append(bytes[i] == '\\' ? "\\\\" : String.valueOf((char) bytes[i]));
+            }
+        }
+        return text.toString();
     }
 
     /** On Windows, only cmd finds built-in commands such as {@code echo}, and scripts such as {@code mvn}. */
