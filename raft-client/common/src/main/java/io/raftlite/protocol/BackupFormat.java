@@ -164,7 +164,12 @@ public final class BackupFormat {
 
     /** Opens the content of a verified file. */
     public static InputStream content(Path file) throws IOException {
-        DataInputStream data = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), CHUNK_BYTES));
+        return content(Files.newInputStream(file));
+    }
+
+    /** Returns the content of a backup that is read from its start, without verifying it. */
+    static InputStream content(InputStream backup) throws IOException {
+        DataInputStream data = new DataInputStream(new BufferedInputStream(backup, CHUNK_BYTES));
         readHeader(data);
         return new ChunkInput(data);
     }

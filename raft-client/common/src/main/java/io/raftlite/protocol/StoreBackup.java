@@ -3,6 +3,7 @@ package io.raftlite.protocol;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -97,6 +98,30 @@ public final class StoreBackup {
                 sink.take(new ExportWriter.Item(
                         item.key(), item.value(), OptionalLong.of(leases.leftMillis(lease)), lease > 0));
             }
+        }
+    }
+
+    /**
+     * Returns the number of keys with a TTL or a lease, which a restore leaves out. The stream stays open.
+     *
+     * @throws IOException if it is not the backup of a store
+     */
+    public static long countExpiring(InputStream backup) throws IOException {
+        DataInputStream in = new DataInputStream(new BufferedInputStream(BackupFormat.content(backup)));
+        skipKeys(in);
+        in.readLong();
+        skipKeys(in);
+        if (in.read() < 0) {
+            return 0;
+        }
+        in.skipNBytes(in.readInt() * 3L * Long.BYTES);
+        return in.readLong();
+    }
+
+    private static void skipKeys(DataInputStream in) throws IOException {
+        for (long left = readHeader(in).keys; left > 0; left--) {
+            in.skipNBytes(readLength(in));
+            in.skipNBytes(readLength(in) + (long) Long.BYTES);
         }
     }
 

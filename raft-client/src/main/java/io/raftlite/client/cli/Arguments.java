@@ -83,11 +83,14 @@ final class Arguments {
         return subcommand.equals("import") || subcommand.equals("export");
     }
 
-    /** Returns how a subcommand that {@link #needsOption} is typed. */
-    static String usageWithOption(String subcommand) {
-        return subcommand.equals("import")
-                ? "to load keys: raft-client import --file FILE"
-                : "to print keys: raft-client export --prefix PREFIX";
+    /** Returns how a subcommand is typed, with the dashes or the option that it needs. */
+    static String usage(String subcommand) {
+        return "raft-client " + subcommand
+                + switch (subcommand) {
+                    case "import" -> " --file FILE";
+                    case "export" -> " --prefix PREFIX";
+                    default -> needsDashes(subcommand) ? " NAME -- COMMAND" : "";
+                };
     }
 
     /** Returns whether an option follows that a text to replicate cannot have. A mistyped one counts, so that its error names the subcommand. */

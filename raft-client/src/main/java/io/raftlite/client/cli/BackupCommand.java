@@ -93,9 +93,9 @@ final class BackupCommand extends Subcommand {
         if (Files.exists(target) && !Files.isRegularFile(target) && !Files.isDirectory(target)) {
             return toDevice(target);
         }
-        return save(
-                admin -> TargetFile.write(target, force, admin::backup),
-                context().out());
+        save(admin -> TargetFile.write(target, force, admin::backup), context().out());
+        ExpiringKeys.note(target).ifPresent(context()::note);
+        return ExitCode.DONE;
     }
 
     private Path file() {
@@ -109,11 +109,11 @@ final class BackupCommand extends Subcommand {
                 (directory, options) -> GroupsBackup.begin(
                         context().admin().requests(), AllGroups.list(context()), directory, options));
         context().note("note: each group is saved at its own moment");
-        int exitCode = AllGroups.run(
-                context(),
-                backup.groups(),
-                AllGroups.CONCURRENCY,
-                (group, one) -> print(one, backup.file(group), backup.save(group)));
+        int exitCode = AllGroups.run(context(), backup.groups(), AllGroups.CONCURRENCY, (group, one) -> {
+            print(one, backup.file(group), backup.save(group));
+            ExpiringKeys.note(backup.file(group)).ifPresent(one::note);
+            return ExitCode.DONE;
+        });
         backup.end();
         return exitCode;
     }
@@ -148,6 +148,8 @@ final class BackupCommand extends Subcommand {
                         json(group, ExitCode.DONE, json(item.file().toString(), Optional.of(item.header()), "")),
                         (group.isEmpty() ? "" : group + ": ") + context.oneLine(item.describe(now))
                                 + ": a good backup");
+                ExpiringKeys.note(item.file())
+                        .ifPresent(note -> context.note((group.isEmpty() ? "" : group + ": ") + note));
             }
         });
         plan.notes().forEach(context::note);
@@ -234,6 +236,10 @@ final class BackupCommand extends Subcommand {
                     : problem;
             out.print(file + ": " + DisplayText.line(verdict) + "\n");
         }
+        if (backup.isPresent()) {
+            out.flush();
+            ExpiringKeys.note(file).ifPresent(root().terminal().err()::println);
+        }
         return problem.isEmpty() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }
 
@@ -242,13 +248,21 @@ final class BackupCommand extends Subcommand {
             throw new UsageException("a backup is binary, and not for a terminal", "raft-client backup - | gzip >FILE");
         }
         AllGroups.requireSingleGroup(context());
-        return save(admin -> admin.backup(root().terminal().bytes()), context().err());
+        return toStream(root().terminal().bytes(), context().err());
     }
 
     /** Opens the device before sending the request: opening a pipe waits for its reader, and the node would time out. */
     private int toDevice(Path target) throws IOException {
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
-            return save(admin -> admin.backup(out), context().out());
+            return toStream(out, context().out());
+        }
+    }
+
+    private int toStream(OutputStream target, PrintWriter report) throws IOException {
+        try (ExpiringKeys.Counter counter = new ExpiringKeys.Counter(target)) {
+            save(admin -> admin.backup(counter), report);
+            counter.end().ifPresent(context()::note);
+            return ExitCode.DONE;
         }
     }
 
@@ -257,13 +271,13 @@ final class BackupCommand extends Subcommand {
     }
 
     /** Writes the backup. A write error also says that the backup is incomplete, which the system's message does not. */
-    private int save(BackupWriter writer, PrintWriter report) throws IOException {
+    private void save(BackupWriter writer, PrintWriter report) throws IOException {
         try {
             ClusterAdmin.Backup backup;
             try (ProgressLine line = ProgressLine.of(root().terminal())) {
                 backup = writer.write(context().admin().reportingTo(line));
             }
-            return print(context().to(report), file(), backup);
+            print(context().to(report), file(), backup);
         } catch (FileSystemException named) {
             throw named;
         } catch (IOException unwritten) {
@@ -273,11 +287,10 @@ final class BackupCommand extends Subcommand {
         }
     }
 
-    private static int print(CommandContext context, Path file, ClusterAdmin.Backup backup) {
+    private static void print(CommandContext context, Path file, ClusterAdmin.Backup backup) {
         record Saved(String file, long bytes, String sha256) {}
         context.print(
                 new Saved(file.toString(), backup.bytes(), backup.sha256()),
                 file + ": " + backup.bytes() + " bytes, sha-256 " + backup.sha256());
-        return ExitCode.DONE;
     }
 }

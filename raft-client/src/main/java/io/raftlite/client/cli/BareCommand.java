@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Builds a command from words without a subcommand, as in {@code raft-client "SET x=100"}.
@@ -19,6 +20,7 @@ final class BareCommand {
     private static final int MAX_TYPOS = 2;
     private static final String BLANK = "[\\s\\h\\u200b\\ufeff]";
     private static final int MIN_PREFIX_LENGTH = 3;
+    private static final int MAX_WORD_LENGTH = 16;
     private static final Map<String, String> USAGES = Map.of(
             "SET", "SET key=value",
             "UPDATE", "UPDATE key=value",
@@ -32,6 +34,16 @@ final class BareCommand {
     /** Returns whether a word begins a command of the key-value store. */
     static boolean isVerb(String word) {
         return USAGES.containsKey(word.toUpperCase(Locale.ROOT));
+    }
+
+    /** Returns the word that the store takes for the verb of a text. */
+    static String firstWord(String text) {
+        String rest = text.stripLeading();
+        int end = 0;
+        while (end < rest.length() && !Character.isWhitespace(rest.charAt(end))) {
+            end++;
+        }
+        return rest.substring(0, end);
     }
 
     /**
@@ -63,12 +75,12 @@ final class BareCommand {
                         "list the commands: raft-client --help");
             }
             if (Arguments.needsOption(first)) {
-                throw new UsageException("'" + first + "' needs an option", Arguments.usageWithOption(first));
+                throw new UsageException("'" + first + "' needs an option", "for example: " + Arguments.usage(first));
             }
             if (Arguments.needsDashes(first)) {
                 throw new UsageException(
                         "'" + first + "' needs a name, and a command after --",
-                        "for example: raft-client " + first + " NAME -- COMMAND");
+                        "for example: " + Arguments.usage(first));
             }
             throw new UsageException(
                     "there is no command '" + first + "'",
@@ -88,6 +100,33 @@ final class BareCommand {
                     "there is a no-break space or an invisible character beside " + first.group(1),
                     "type the command with plain spaces");
         }
+    }
+
+    /**
+     * Returns the usage of the command that the first word of a text may stand for.
+     *
+     * @param names the subcommands, and theirs, such as {@code members repair}
+     */
+    static Optional<String> nearestUsage(String word, List<String> names) {
+        if (word.length() > MAX_WORD_LENGTH) {
+            return Optional.empty();
+        }
+        String lower = word.toLowerCase(Locale.ROOT);
+        List<String> commands = Stream.concat(
+                        names.stream().filter(name -> !name.contains(" ")),
+                        USAGES.keySet().stream().sorted().map(verb -> verb.toLowerCase(Locale.ROOT)))
+                .toList();
+        // "delete" is nearer to "del" than to "groups delete", and "remove" nearer to "members remove" than to a typo.
+        return commands.stream()
+                .filter(lower::startsWith)
+                .findFirst()
+                .or(() -> names.stream()
+                        .filter(name -> name.endsWith(" " + lower))
+                        .findFirst())
+                .or(() -> nearest(lower, commands))
+                .map(name -> names.contains(name)
+                        ? Arguments.usage(name)
+                        : USAGES.getOrDefault(name.toUpperCase(Locale.ROOT), name));
     }
 
     /** Returns the subcommand that a word may be a misspelling or an abbreviation of. */

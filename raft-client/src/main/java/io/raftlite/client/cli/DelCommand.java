@@ -38,7 +38,7 @@ final class DelCommand extends Subcommand {
             throw new UsageException(keys.isEmpty() ? "there is no key" : "a key cannot be empty", USAGE);
         }
         if (keys.stream().allMatch(Keys::isPlain)) {
-            return new Submitter(context()).submit("DEL " + String.join(" ", keys), root().fastPath());
+            return new Submitter(root()).submit("DEL " + String.join(" ", keys), root().fastPath());
         }
         Transaction transaction = context().client().transaction();
         keys.forEach(transaction::delete);
@@ -68,6 +68,6 @@ final class DelCommand extends Subcommand {
 
     private int submit(Transaction transaction) {
         TransactionResult result = CommandContext.await(transaction.submit());
-        return new Submitter(context()).printDone(String.valueOf(result.deleted()), result.index(), result.term());
+        return new Submitter(root()).printDone(String.valueOf(result.deleted()), result.index(), result.term());
     }
 }

@@ -99,7 +99,7 @@ final class FastPath {
                     && i + 1 < terminal.arguments().size()) {
                 i++;
                 given = Optional.of(terminal.arguments().get(i));
-            } else {
+            } else if (!word.equals(Strict.OPTION)) {
                 words.add(word);
             }
         }
@@ -109,6 +109,8 @@ final class FastPath {
         }
         long begunNanos = System.nanoTime();
         try {
+            // Only commands of the store get here, so they pass either way. A wrong value is left to the full client.
+            boolean unused = Strict.isSetIn(terminal.environment());
             Map<String, String> variables =
                     given.isPresent() ? terminal.environment() : Contexts.chosen(terminal.environment(), null);
             if (hasOtherSettings(variables)) {

@@ -1,6 +1,7 @@
 package io.raftlite.client.cli;
 
 import io.raftlite.client.Consistency;
+import io.raftlite.client.KeyChange;
 import io.raftlite.client.RaftClient;
 import io.raftlite.client.ReadOptions;
 import io.raftlite.client.text.DisplayText;
@@ -40,6 +41,12 @@ final class GetCommand extends Subcommand {
     private boolean watch;
 
     @Option(
+            names = "--until",
+            paramLabel = "VALUE",
+            description = "with --watch: end as soon as the key has this value")
+    private @Nullable String until;
+
+    @Option(
             names = "--binary",
             description =
                     "write the bytes unchanged, without a line end; JSON and --watch have binary values in base64")
@@ -53,6 +60,9 @@ final class GetCommand extends Subcommand {
         if (minIndex < 0) {
             throw new UsageException("--min-index " + minIndex + " is negative", "use 0 for any index");
         }
+        if (until != null && !watch) {
+            throw new UsageException("--until needs --watch", "add --watch");
+        }
         if (watch && (minIndex != 0 || consistency != Consistency.LINEARIZABLE)) {
             throw new UsageException(
                     "--consistency and --min-index do not go with --watch",
@@ -64,9 +74,7 @@ final class GetCommand extends Subcommand {
         CommandContext context = context();
         KeyLines lines = new KeyLines(binary);
         if (watch) {
-            return new WatchPrinter(
-                            context, lines, change -> change.bytes().map(value -> lines.value(key, value)), null, "0")
-                    .run(listener -> context.client().watch(key, 0, listener));
+            return watch(context, lines);
         }
         if (ttl) {
             return printTtl(context);
@@ -80,6 +88,23 @@ final class GetCommand extends Subcommand {
             printMissing(context);
         }
         return value.isPresent() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
+    }
+
+    private int watch(CommandContext context, KeyLines lines) {
+        WatchPrinter printer = new WatchPrinter(context, lines, change -> line(context, lines, change), null, "0");
+        if (until != null) {
+            printer.endAt(until.getBytes(StandardCharsets.UTF_8));
+        }
+        return printer.run(listener -> context.client().watch(key, 0, listener));
+    }
+
+    /** Returns the line for a change. A delete has a note instead, because any line could be a value. */
+    private Optional<String> line(CommandContext context, KeyLines lines, KeyChange change) {
+        Optional<byte[]> value = change.bytes();
+        if (value.isEmpty() && !context.isJson()) {
+            context.note("note: the key '" + key + "' was deleted, or has expired; -o json prints a line for that");
+        }
+        return value.map(bytes -> lines.value(key, bytes));
     }
 
     private Optional<byte[]> read(RaftClient client) {

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -46,7 +47,7 @@ import picocli.CommandLine.ScopeType;
             "4 outcome unknown, 5 refused, 6 invalid command, 70 a bug.",
             "Environment: RAFT_ENDPOINTS, RAFT_ONLY_ENDPOINTS, RAFT_GROUP, RAFT_TLS_CA,",
             "RAFT_TLS_CERT, RAFT_TLS_KEY, RAFT_TLS_KEY_PASSWORD_FILE, RAFT_TOKEN_FILE,",
-            "NO_COLOR."
+            "RAFT_STRICT, NO_COLOR."
         })
 final class RaftClientCommand implements Callable<Integer> {
     private static final String TLS_CA = "RAFT_TLS_CA";
@@ -179,6 +180,12 @@ final class RaftClientCommand implements Callable<Integer> {
             description = "print values as they are, also to a terminal, which control characters can change")
     private boolean raw;
 
+    @Option(
+            names = Strict.OPTION,
+            scope = ScopeType.INHERIT,
+            description = "refuse text that is no command of the store, as scripts should; else RAFT_STRICT=true")
+    private boolean strict;
+
     @Option(names = "--yes", scope = ScopeType.INHERIT, description = "answer yes to every question")
     private boolean yes;
 
@@ -212,6 +219,19 @@ final class RaftClientCommand implements Callable<Integer> {
         return line;
     }
 
+    /** Returns the names of all subcommands, and of theirs, such as {@code members repair}. */
+    static List<String> commandNames() {
+        List<String> names = new ArrayList<>(SUBCOMMANDS.keySet());
+        // Picocli would take much longer to read all options too.
+        SUBCOMMANDS.forEach(
+                (name, subcommand) -> Stream.of(subcommand.get().getClass().getDeclaredMethods())
+                        .flatMap(method -> Stream.ofNullable(method.getAnnotation(Command.class)))
+                        .map(nested -> name + " " + nested.name())
+                        .sorted()
+                        .forEach(names::add));
+        return names;
+    }
+
     static Duration duration(String text) {
         try {
             return Durations.parsePositive(text);
@@ -231,14 +251,14 @@ final class RaftClientCommand implements Callable<Integer> {
                 .filter(name -> !Arguments.needsOption(name))
                 .toList();
         String command = BareCommand.of(words, subcommands);
-        return new Submitter(open()).submit(command, fastPath);
+        return new Submitter(this).submit(command, fastPath);
     }
 
     /** Submits standard input like {@code submit}, if there is any. */
     private int submitInput() throws IOException {
         if (!terminal.interactive()) {
             try (TextInput lines = TextInput.standard(terminal.in())) {
-                int exitCode = new Submitter(open()).submitLines(lines);
+                int exitCode = new Submitter(this).submitLines(lines);
                 if (lines.lines() > 0) {
                     return exitCode;
                 }
@@ -459,6 +479,11 @@ final class RaftClientCommand implements Callable<Integer> {
     /** Returns whether control characters are printed unescaped. */
     boolean isRaw() {
         return raw || !terminal.isOutputTerminal();
+    }
+
+    /** Returns whether to refuse text that is no command of the store. */
+    boolean isStrict() {
+        return Strict.isSetIn(terminal.environment()) || strict;
     }
 
     boolean isJson() {

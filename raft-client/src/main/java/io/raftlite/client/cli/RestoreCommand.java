@@ -119,10 +119,10 @@ final class RestoreCommand extends Subcommand {
         RestorePlan plan = restore.plan();
         Map<String, OptionalInt> restored = new ConcurrentSkipListMap<>();
         int exitCode = AllGroups.run(all, List.copyOf(plan.choices().keySet()), AllGroups.CONCURRENCY, (group, one) -> {
-            print(
-                    one,
-                    restore.restore(group),
-                    Objects.requireNonNull(plan.choices().get(group)).item());
+            BackupSet.Item item =
+                    Objects.requireNonNull(plan.choices().get(group)).item();
+            print(one, restore.restore(group), item);
+            ExpiringKeys.note(item.file()).ifPresent(one::note);
             restored.put(group, tolerates(one.admin()));
             return ExitCode.DONE;
         });
@@ -205,6 +205,7 @@ final class RestoreCommand extends Subcommand {
             restored = admin.reportingTo(line).restore(backup);
         }
         print(context, restored, chosen);
+        ExpiringKeys.note(backup).ifPresent(context::note);
         source.flatMap(known -> fencingTokenWarning(known, restored)).ifPresent(context::note);
         tolerates(admin).ifPresent(failures -> context.note(tolerance(failures)));
         return ExitCode.DONE;

@@ -96,10 +96,12 @@ final class ScanCommand extends Subcommand {
             String command = program;
             Map<String, String> cluster = root().childVariables();
             Supplier<ChildProcess> child = command == null ? null : () -> ChildProcess.ofShell(command, cluster);
+            LineBreakNote lineBreaks = new LineBreakNote(context, "-o json or --exec");
             return new WatchPrinter(
                             context,
                             lines(),
-                            change -> Optional.of(context.oneLine(lines().line(change.key(), change.bytes()))),
+                            change -> Optional.of(context.oneLine(
+                                    lineBreaks.check(change.key(), lines().line(change.key(), change.bytes())))),
                             child,
                             from)
                     .run(listener -> watch(context, listener));
@@ -127,11 +129,12 @@ final class ScanCommand extends Subcommand {
 
     /** Prints page after page, so that a large store needs little memory here. Ends when the reader closes the output. */
     private int scan(CommandContext context) {
+        LineBreakNote lineBreaks = new LineBreakNote(context, "--keys or -o json");
         Optional<String> next = Optional.of(after);
         for (long printed = 0; next.isPresent() && (limit == 0 || printed < limit); ) {
             int pageSize = limit == 0 ? PAGE_SIZE : (int) Math.min(PAGE_SIZE, limit - printed);
             KeyPage page = CommandContext.await(context.client().scan(prefix, next.get(), pageSize, options()));
-            print(context, page.items(), printed == 0);
+            print(context, page.items(), printed == 0, lineBreaks);
             if (context.out().checkError()) {
                 return ExitCode.DONE;
             }
@@ -146,9 +149,11 @@ final class ScanCommand extends Subcommand {
         return ExitCode.DONE;
     }
 
-    private void print(CommandContext context, List<KeyPage.Item> items, boolean isFirst) {
+    private void print(CommandContext context, List<KeyPage.Item> items, boolean isFirst, LineBreakNote lineBreaks) {
         switch (context.format()) {
-            case text -> items.forEach(item -> context.printLine(lines().line(item.key(), value(item))));
+            case text ->
+                items.forEach(
+                        item -> context.printLine(lineBreaks.check(item.key(), lines().line(item.key(), value(item)))));
             case json -> {
                 context.out().print(isFirst ? "{\"items\":[" : items.isEmpty() ? "" : ",");
                 context.out()

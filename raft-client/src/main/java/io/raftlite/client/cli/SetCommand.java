@@ -17,6 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "set", description = "Sets the value of a key.")
 final class SetCommand extends Subcommand {
     private static final String STANDARD_INPUT = "-";
+    private static final String BINARY_HINT = "--binary keeps every byte";
 
     @Parameters(
             paramLabel = "KEY VALUE",
@@ -36,11 +37,11 @@ final class SetCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         if (words.size() == 1 && words.get(0).indexOf('=') > 0 && file == null) {
-            return new Submitter(context()).submit("SET " + words.get(0), root().fastPath());
+            return new Submitter(root()).submit("SET " + words.get(0), root().fastPath());
         }
         String key = key();
         Content value = value(key, words.subList(1, words.size()));
-        Submitter submitter = new Submitter(context());
+        Submitter submitter = new Submitter(root());
         if (Keys.isPlain(key) && !value.isBinary()) {
             return submitter.submit("SET " + key + "=" + value.text(), root().fastPath());
         }
@@ -97,7 +98,23 @@ final class SetCommand extends Subcommand {
             return Content.of(TextInput.bytes(source, root().terminal().in()));
         }
         try (TextInput input = TextInput.open(source, root().terminal().in())) {
-            return Content.of(input.all());
+            String text = text(input);
+            // Whoever pipes one line, as from echo, does not mean its end.
+            boolean isPipedLine = source.toString().equals(STANDARD_INPUT) && text.indexOf('\n') < 0;
+            if (input.isUtf16()) {
+                context().note("note: the value was converted from UTF-16 to UTF-8; " + BINARY_HINT);
+            } else if (input.hasDroppedLineEnd() && !isPipedLine) {
+                context().note("note: the value lacks the end of the last line; " + BINARY_HINT);
+            }
+            return Content.of(text);
+        }
+    }
+
+    private static String text(TextInput input) throws IOException {
+        try {
+            return input.all();
+        } catch (UsageException notText) {
+            throw new UsageException(String.valueOf(notText.getMessage()), notText.hint() + "; " + BINARY_HINT);
         }
     }
 }

@@ -48,7 +48,7 @@ final class SubmitCommand extends Subcommand {
         boolean hasWords = !words.isEmpty() && !words.equals(List.of("-"));
         Path source = file == null ? Path.of("-") : file;
         CommandContext context = context();
-        Submitter submitter = new Submitter(context);
+        Submitter submitter = new Submitter(root());
         if (hasWords) {
             return submitter.submit(String.join(" ", words));
         }

@@ -7,25 +7,45 @@ import io.raftlite.client.RaftClientException.OutcomeUnknown;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Submits commands and prints their outcomes. */
 final class Submitter {
     private static final String COMMENT = "#";
+    private static final String TRANSACTION_USAGE = "raft-client submit --txn FILE";
+    private static final int MAX_QUOTED_LENGTH = 40;
 
-    /** Verbs of other stores. The cluster replicates such a text unchanged, and no key changes. */
-    private static final Set<String> FOREIGN_VERBS = Set.of(
-            "put", "insert", "store", "write", "add", "delete", "remove", "rm", "unset", "erase", "read", "decr",
-            "scan");
+    /** Recognises a transaction among lines of commands. Its conditions would be replicated as text, and its writes done anyway. */
+    private static final class TransactionDetector {
+        private int conditionLine;
+        private boolean hasWrite;
+
+        /** Adds a line, and returns whether the lines so far have both a condition and a write. */
+        private boolean add(String line, int number) {
+            String verb = BareCommand.firstWord(line);
+            hasWrite |= BareCommand.isVerb(verb) && !verb.equalsIgnoreCase("GET");
+            if (conditionLine == 0 && !BareCommand.isVerb(verb) && TransactionText.isCondition(line)) {
+                conditionLine = number;
+            }
+            return hasWrite && conditionLine > 0;
+        }
+
+        private UsageException refusal(String outcome) {
+            return new UsageException(
+                    "line " + conditionLine + " is the condition of a transaction, which would be ignored here"
+                            + outcome,
+                    "use " + TRANSACTION_USAGE);
+        }
+    }
 
     private final CommandContext context;
+    private final boolean isStrict;
     private boolean isNoted;
 
-    Submitter(CommandContext context) {
-        this.context = context;
+    Submitter(RaftClientCommand root) {
+        this.isStrict = root.isStrict();
+        this.context = root.open();
     }
 
     /** Submits one command; returns the exit code. */
@@ -36,10 +56,20 @@ final class Submitter {
     /** Submits a command that the fast path may have sent already, with the same idempotency key; returns the exit code. */
     int submit(String command, FastPath fastPath) {
         BareCommand.requirePlainSpaces(command);
+        boolean isText = !BareCommand.isVerb(BareCommand.firstWord(command));
+        if (isText && isStrict) {
+            throw new UsageException(
+                    noCommand(command) + ", and --strict or " + Strict.VARIABLE + " is set: the text was not sent",
+                    advice(command));
+        }
         try {
             Applied applied = CommandContext.await(context.client().submit(command, fastPath.idempotencyKey()));
             int exitCode = printDone(applied.result(), applied.index(), applied.term());
-            noteForeignVerb(command);
+            if (isText && !isNoted) {
+                isNoted = true;
+                context.note("note: " + noCommand(command) + ": the text was replicated as it is, and changed no key"
+                        + " (--strict refuses it); " + advice(command));
+            }
             return exitCode;
         } catch (No printNegativeResult) {
             return printNegativeResult(printNegativeResult);
@@ -62,23 +92,20 @@ final class Submitter {
         return ExitCode.DONE;
     }
 
-    private void noteForeignVerb(String command) {
-        String verb = command.strip().split("\\s", 2)[0];
-        if (!isNoted && Arguments.needsDashes(verb)) {
-            isNoted = true;
-            context.note("note: the text was replicated as it is, and nothing is locked; to run a command with a"
-                    + " lock: raft-client " + verb + " NAME -- COMMAND");
-        }
-        if (!isNoted && Arguments.needsOption(verb.toLowerCase(Locale.ROOT))) {
-            isNoted = true;
-            context.note("note: the text was replicated as it is, and no key was read or changed; "
-                    + Arguments.usageWithOption(verb.toLowerCase(Locale.ROOT)));
-        }
-        if (!isNoted && FOREIGN_VERBS.contains(verb.toLowerCase(Locale.ROOT))) {
-            isNoted = true;
-            context.note("note: '" + verb + "' is not a command of the key-value store: the text was replicated as"
-                    + " it is; to change keys: raft-client set KEY VALUE, raft-client del KEY");
-        }
+    private static String noCommand(String text) {
+        String word = BareCommand.firstWord(text);
+        boolean isLong = word.codePointCount(0, word.length()) > MAX_QUOTED_LENGTH;
+        return "'" + (isLong ? word.substring(0, word.offsetByCodePoints(0, MAX_QUOTED_LENGTH)) + "…" : word)
+                + "' is not a command of the store";
+    }
+
+    /** Returns what to type instead of a text that is no command. */
+    private static String advice(String text) {
+        Optional<String> nearest = TransactionText.isCondition(text)
+                ? Optional.of(TRANSACTION_USAGE)
+                : BareCommand.nearestUsage(BareCommand.firstWord(text), RaftClientCommand.commandNames());
+        return nearest.map(usage -> "did you mean '" + usage + "'?")
+                .orElse("to change keys: raft-client set KEY VALUE, raft-client del KEY");
     }
 
     /** Prints the result of a failed comparison; a missing key is an error. */
@@ -102,10 +129,15 @@ final class Submitter {
      * @return the exit code: 1 if any result was negative
      */
     int submitLines(TextInput lines) throws IOException {
+        refuseTransaction(lines.preview());
+        TransactionDetector detector = new TransactionDetector();
         int exitCode = ExitCode.DONE;
         try {
             for (Optional<String> line = lines.line(); line.isPresent(); line = lines.line()) {
                 String command = line.get().stripTrailing();
+                if (detector.add(command, lines.lines())) {
+                    throw detector.refusal("");
+                }
                 if (!command.isEmpty() && !command.stripLeading().startsWith(COMMENT)) {
                     exitCode = Math.max(exitCode, submit(command));
                 }
@@ -115,7 +147,10 @@ final class Submitter {
             throw new UsageException(
                     String.valueOf(unreadable.getMessage()),
                     unreadable.hint()
-                            + (lines.lines() > 1 ? "; the lines before it are done, those after it are not" : ""));
+                            + (lines.lines() > 1
+                                    ? "; the lines before it are done, those after it are not; this was line "
+                                            + lines.lines()
+                                    : ""));
         } catch (RaftClientException error) {
             if (AllGroups.isGroupRequired(error)) {
                 throw error;
@@ -124,6 +159,22 @@ final class Submitter {
             context.note(
                     "hint: this was line " + lines.lines() + "; the lines before it are done, those after it are not");
             return ExitCode.of(error);
+        }
+    }
+
+    /** Checks the lines that have arrived before any is sent, because a condition may follow the writes. */
+    private static void refuseTransaction(TextInput preview) throws IOException {
+        TransactionDetector detector = new TransactionDetector();
+        boolean isTransaction = false;
+        try {
+            for (Optional<String> line = preview.line(); line.isPresent() && !isTransaction; line = preview.line()) {
+                isTransaction = detector.add(line.get(), preview.lines());
+            }
+        } catch (UsageException unreadable) {
+            // The line is reported in its turn, unless the preview has only cut a character.
+        }
+        if (isTransaction) {
+            throw detector.refusal("; nothing was done");
         }
     }
 }

@@ -1,9 +1,10 @@
 package io.raftlite.client.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -24,19 +26,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class TextInput implements AutoCloseable {
     private static final int MAX_LENGTH = 16 << 20;
+
+    /** Enough for the largest transaction, also in UTF-16. */
+    private static final int PREVIEW_BYTES = 4 << 20;
+
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     /** Replaces malformed bytes. It is a lone surrogate, which no valid text contains. */
     private static final String MALFORMED = "\ud800";
 
-    private final PushbackInputStream in;
     private final String name;
     private final Queue<String> pendingLines = new ArrayDeque<>();
+    private InputStream in;
     private @Nullable InputStreamReader reader;
+    private Charset charset = StandardCharsets.UTF_8;
+    private boolean hasDroppedLineEnd;
     private int lines;
 
     private TextInput(InputStream in, String name) {
-        this.in = new PushbackInputStream(in);
+        this.in = in;
         this.name = name;
     }
 
@@ -76,9 +84,40 @@ final class TextInput implements AutoCloseable {
         return new TextInput(standardInput, "standard input");
     }
 
+    /**
+     * Returns a copy of the beginning, before any line is read. It waits only for the first bytes, so the copy of a pipe may end
+     * anywhere.
+     */
+    TextInput preview() throws IOException {
+        byte[] head = new byte[PREVIEW_BYTES];
+        int length = in.read(head);
+        if (length < 0) {
+            // A terminal would wait again after its Ctrl-D.
+            in.close();
+            in = InputStream.nullInputStream();
+        } else {
+            unread(Arrays.copyOf(head, length));
+        }
+        return new TextInput(new ByteArrayInputStream(head, 0, Math.max(0, length)), name);
+    }
+
+    private void unread(byte[] bytes) {
+        in = new SequenceInputStream(new ByteArrayInputStream(bytes), in);
+    }
+
     /** Returns the number of lines read. */
     int lines() {
         return lines;
+    }
+
+    /** Returns whether the text has been read as UTF-16. */
+    boolean isUtf16() {
+        return !charset.equals(StandardCharsets.UTF_8);
+    }
+
+    /** Returns whether {@link #all} has dropped the end of the last line. */
+    boolean hasDroppedLineEnd() {
+        return hasDroppedLineEnd;
     }
 
     /** Returns the next line without its end; empty if there is none. */
@@ -107,7 +146,9 @@ final class TextInput implements AutoCloseable {
             requireSize(text.length());
             lines++;
         }
-        return withoutEnd(text.toString());
+        String value = withoutEnd(text.toString());
+        hasDroppedLineEnd = value.length() < text.length();
+        return value;
     }
 
     private static String withoutEnd(String text) {
@@ -123,7 +164,7 @@ final class TextInput implements AutoCloseable {
             requireSize(line.append((char) unit).length());
         }
         if (line.codePoints().anyMatch(character -> character == MALFORMED.charAt(0))) {
-            throw refusal("is not text in " + Charset.forName(source.getEncoding()), "save it as UTF-8");
+            throw refusal("is not text in " + charset, "save it as UTF-8");
         }
         if (line.indexOf("\0") >= 0) {
             throw refusal(
@@ -134,16 +175,21 @@ final class TextInput implements AutoCloseable {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Reads only one byte to choose the encoding, because a pipe may not have more yet. */
+    /** Reads a second byte only if the first may begin a byte order mark, because a pipe may not have more yet. */
     private InputStreamReader begin() throws IOException {
         int first = in.read();
-        if (first >= 0) {
-            in.unread(first);
-        }
         // Both byte order marks of UTF-16 begin with a byte that UTF-8 never has.
-        Charset charset = first == 0xFF
-                ? StandardCharsets.UTF_16LE
-                : first == 0xFE ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+        int second = first >= 0xFE ? in.read() : -1;
+        if (second >= 0) {
+            unread(new byte[] {(byte) first, (byte) second});
+        } else if (first >= 0) {
+            unread(new byte[] {(byte) first});
+        }
+        if (first == 0xFF && second == 0xFE) {
+            charset = StandardCharsets.UTF_16LE;
+        } else if (first == 0xFE && second == 0xFF) {
+            charset = StandardCharsets.UTF_16BE;
+        }
         reader = new InputStreamReader(
                 in,
                 charset.newDecoder().onMalformedInput(CodingErrorAction.REPLACE).replaceWith(MALFORMED));

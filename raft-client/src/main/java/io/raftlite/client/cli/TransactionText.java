@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Parses and submits the file of {@code submit --txn}, with one condition or step per line:
@@ -89,6 +90,13 @@ final class TransactionText {
             throw new UsageException("the transaction has no step", "add a line like: set x = 100");
         }
         return text;
+    }
+
+    /** Returns whether a line has the form of a condition. */
+    static boolean isCondition(String line) {
+        String part = BLANKS_AROUND.matcher(line).replaceAll("");
+        return Stream.of(IF_ABSENT, IF_VERSION, IF_VALUE)
+                .anyMatch(form -> form.matcher(part).matches());
     }
 
     private void add(String line, int number) {
@@ -200,7 +208,8 @@ final class TransactionText {
             if (!result.isDone() || shown.isEmpty()) {
                 context.print(result.isDone() ? "OK" : "NO");
             }
-            shown.forEach(key -> context.printLine(LINES.line(key.key(), key.bytes())));
+            LineBreakNote lineBreaks = new LineBreakNote(context, "-o json");
+            shown.forEach(key -> context.printLine(lineBreaks.check(key.key(), LINES.line(key.key(), key.bytes()))));
         }
         return result.isDone() ? ExitCode.DONE : ExitCode.NEGATIVE_RESULT;
     }

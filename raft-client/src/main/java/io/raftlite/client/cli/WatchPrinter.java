@@ -7,6 +7,7 @@ import io.raftlite.client.RaftClientException;
 import io.raftlite.client.Watch;
 import io.raftlite.protocol.Content;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,9 @@ final class WatchPrinter {
     /** Null while the watch delivers the initial keys. */
     private volatile @Nullable Watch watch;
 
+    /** The value at which the watch ends, if there is one. */
+    private Optional<byte[]> awaited = Optional.empty();
+
     /**
      * @param text returns the line for a change, if there is one; JSON has one for every change
      * @param program creates the command to run for each change
@@ -47,6 +51,11 @@ final class WatchPrinter {
         this.text = text;
         this.program = program;
         this.start = start;
+    }
+
+    /** Makes {@link #run} return at this value, and not before, even if the reader closes the output. */
+    void endAt(byte[] value) {
+        awaited = Optional.of(value);
     }
 
     /** @param begin starts the watch, such as a method of {@link RaftClient} */
@@ -74,7 +83,10 @@ final class WatchPrinter {
         json.addProperty("index", change.index());
         json.addProperty("position", position());
         Optional<String> line = text.apply(change);
-        if ((context.isJson() || line.isPresent()) && !end.isDone() && !context.print(json, line.orElse(""))) {
+        boolean isClosed =
+                (context.isJson() || line.isPresent()) && !end.isDone() && !context.print(json, line.orElse(""));
+        if (awaited.map(value -> Arrays.equals(value, change.bytes().orElse(null)))
+                .orElse(isClosed)) {
             end.complete(ExitCode.DONE);
         }
         if (program != null && !end.isDone()) {

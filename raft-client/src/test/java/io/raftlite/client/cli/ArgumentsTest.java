@@ -181,20 +181,38 @@ class ArgumentsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"put a 1", "delete x", "Remove x"})
-    void foreign_verb_is_replicated_as_text_and_a_note_says_so(String line) {
-        assertThat(cli.run(words(line))).isZero();
+    @CsvSource(delimiter = '|', textBlock = """
+        kv put a 1       | raft-client set KEY VALUE, raft-client del KEY
+        any text         | raft-client set KEY VALUE, raft-client del KEY
+        delete x         | did you mean 'raft-client del'?
+        repair C         | did you mean 'raft-client members repair'?
+        inc x            | did you mean 'INCR key [number]'?
+        lock jobs ./run  | did you mean 'raft-client lock NAME -- COMMAND'?
+        import dump      | did you mean 'raft-client import --file FILE'?
+        if a is absent   | did you mean 'raft-client submit --txn FILE'?
+        """)
+    void text_that_is_no_command_has_a_note_or_is_refused_if_strict(String line, String advice) {
+        assertThat(cli.run(words("submit --strict " + line))).isEqualTo(ExitCode.USAGE);
+        assertThat(submitted(node)).isEmpty();
+        assertThat(cli.err()).contains("was not sent").endsWith(advice + "\n");
 
+        assertThat(cli.run(words("submit " + line))).isZero();
         assertThat(submitted(node)).containsExactly(line);
         assertThat(cli.out()).isEqualTo("OK\n");
-        assertThat(cli.err()).contains("replicated as it is", "raft-client set", "raft-client del");
+        assertThat(cli.err()).contains("replicated as it is").endsWith(advice + "\n");
     }
 
     @Test
-    void other_text_needs_no_note() {
-        assertThat(cli.run("any text is replicated")).isZero();
+    void strict_variable_refuses_a_lock_without_dashes_but_no_command_of_the_store() {
+        cli.withVariable("RAFT_STRICT", "true");
 
-        assertThat(cli.err()).isEmpty();
+        assertThat(cli.run("lock", "jobs", "./run")).isEqualTo(ExitCode.USAGE);
+        assertThat(cli.run("incr", "x")).isZero();
+        assertThat(cli.with(" update\tx=1").run()).isZero();
+        assertThat(cli.withVariable("RAFT_STRICT", "ture").run("set", "x", "2")).isEqualTo(ExitCode.USAGE);
+
+        assertThat(submitted(node)).containsExactly("incr x", " update\tx=1");
+        assertThat(cli.err()).contains("lock NAME -- COMMAND", "RAFT_STRICT is 'ture'");
     }
 
     @Test

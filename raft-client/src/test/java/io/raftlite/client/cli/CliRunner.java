@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,12 +15,12 @@ final class CliRunner {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
-    private final URI endpoint;
+    private final Map<String, String> environment = new HashMap<>();
     private byte[] input = new byte[0];
 
     /** Creates a runner whose commands go to {@code endpoint} by default. */
     CliRunner(URI endpoint) {
-        this.endpoint = endpoint;
+        environment.put("RAFT_ENDPOINTS", endpoint.toString());
     }
 
     /** Sets the standard input of the next commands. */
@@ -32,6 +33,12 @@ final class CliRunner {
         return with(standardInput.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Sets an environment variable of the next commands. */
+    CliRunner withVariable(String name, String value) {
+        environment.put(name, value);
+        return this;
+    }
+
     /** Runs a command; returns the exit code. */
     int run(String... arguments) {
         return ClientProgram.run(new Terminal(
@@ -40,7 +47,7 @@ final class CliRunner {
                 bytes,
                 new PrintWriter(out),
                 new PrintWriter(err),
-                Map.of("RAFT_ENDPOINTS", endpoint.toString()),
+                environment,
                 false,
                 false,
                 () -> false));

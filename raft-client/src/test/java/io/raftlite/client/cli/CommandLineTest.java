@@ -125,7 +125,7 @@ class CommandLineTest {
 
         assertThat(submitted()).containsExactly("lock door");
         assertThat(err.toString())
-                .contains("nothing is locked", "raft-client lock NAME -- COMMAND")
+                .contains("replicated as it is", "raft-client lock NAME -- COMMAND")
                 .contains("one name comes before --");
     }
 

@@ -111,6 +111,12 @@ class FastPathTest {
     }
 
     @Test
+    void strict_command_of_the_store_is_fast_too() {
+        assertThat(attempt.tryExecute(terminal("--strict", "set", "a", "1"))).isTrue();
+        assertThat(attempt.tryExecute(terminal("--strict", "put", "a", "1"))).isFalse();
+    }
+
+    @Test
     void token_is_left_to_the_command_line() {
         Map<String, String> environment =
                 Map.of("RAFT_ENDPOINTS", node.url().toString(), "RAFT_TOKEN_FILE", "/tmp/token");

@@ -77,6 +77,57 @@ class InputTest {
     }
 
     @Test
+    void a_note_names_binary_if_the_value_differs_from_its_file() throws IOException {
+        assertThat(cli.with("5\n").run("set", "a", "-")).isZero();
+        assertThat(cli.err()).isEmpty();
+
+        Path key = Files.writeString(directory.resolve("key"), "secret\n");
+        assertThat(cli.run("set", "a", "--file", key.toString())).isZero();
+        assertThat(cli.with("\uFEFFx".getBytes(UTF_16LE)).run("set", "a", "-")).isZero();
+
+        assertThat(cli.err().lines()).hasSize(2).allMatch(line -> line.endsWith("--binary keeps every byte"));
+    }
+
+    @Test
+    void half_a_byte_order_mark_is_not_utf_16() {
+        for (String bytes : List.of("\u00ff=ab", "\u00fe=ab", "\u00ff")) {
+            assertThat(cli.with(bytes.getBytes(ISO_8859_1)).run("set", "a", "-"))
+                    .isEqualTo(2);
+        }
+
+        assertThat(submitted()).isEmpty();
+        assertThat(cli.err()).contains("is not text in UTF-8", "--binary");
+    }
+
+    @Test
+    void a_file_of_text_has_one_note() {
+        assertThat(cli.with("a=1\nif b = 2\nGET c\n").run()).isZero();
+
+        assertThat(submitted()).hasSize(3);
+        assertThat(cli.err().lines()).singleElement().asString().startsWith("note: 'a=1' is not a command");
+    }
+
+    @Test
+    void a_transaction_is_refused_before_any_line_is_sent() throws IOException {
+        Path file = Files.writeString(directory.resolve("txn"), "set a = 2\nif a has version 3");
+
+        assertThat(cli.run("submit", "-f", file.toString())).isEqualTo(2);
+        assertThat(cli.with("if a is absent\nset a = 2\n").run()).isEqualTo(2);
+
+        assertThat(submitted()).isEmpty();
+        assertThat(cli.err()).contains("line 2 is the condition", "line 1 is the condition", "submit --txn FILE");
+    }
+
+    @Test
+    void a_transaction_that_arrives_late_is_refused_at_its_write() {
+        String text = "#".repeat(4 << 20) + "\nif a = 1\nset a = 2\n";
+
+        assertThat(cli.with(text).run()).isEqualTo(2);
+
+        assertThat(submitted()).containsExactly("if a = 1");
+    }
+
+    @Test
     void value_and_file_together_or_no_file_are_refused() {
         assertThat(cli.run("set", "a", "1", "--file", "x")).isEqualTo(2);
         assertThat(cli.run("set", "a", "--file", directory.resolve("none").toString()))

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class Settings {
     /** The variables of raft-client, which are ignored: both programs often share one environment. */
     private static final Set<String> CLIENT_VARIABLES =
-            Set.of("RAFT_ENDPOINTS", "RAFT_ONLY_ENDPOINTS", "RAFT_GROUP", "RAFT_TOKEN_FILE");
+            Set.of("RAFT_ENDPOINTS", "RAFT_ONLY_ENDPOINTS", "RAFT_GROUP", "RAFT_STRICT", "RAFT_TOKEN_FILE");
 
     private static final String FLAG = "flag";
     private static final String DEFAULT = "default";

@@ -127,6 +127,27 @@ class ExportImportTest {
     }
 
     @Test
+    void backup_verify_and_restore_count_the_keys_that_only_an_export_has() throws IOException {
+        String backup = Files.createDirectory(directory.resolve("all"))
+                .resolve("a.backup")
+                .toString();
+        client.transaction().set("kept", "1".repeat(200_000)).submit().join();
+        assertThat(run("", "backup", backup).err()).isEmpty();
+        client.transaction().set("a", "1", HOUR).set("b", "2", HOUR).submit().join();
+
+        assertThat(List.of(
+                        run("", "backup", backup, "--force"),
+                        run("", "backup", "-"),
+                        run("", "backup", "--verify", backup),
+                        run("", "backup", "--verify", directory.resolve("all").toString()),
+                        run("", "restore", backup, "--force", "--yes")))
+                .allSatisfy(
+                        output -> assertThat(output.exitCode()).as(output.err()).isZero())
+                .allSatisfy(output -> assertThat(output.err()).contains("leaves out 2 keys", "export --backup"));
+        assertThat(run("", "export", "--backup", backup, "--prefix", "").out()).contains("\"keys\":3");
+    }
+
+    @Test
     void a_backup_gives_the_same_lines_without_a_cluster() throws IOException {
         client.transaction()
                 .setBytes("app/logo", BINARY)
@@ -317,7 +338,9 @@ class ExportImportTest {
             assertThat(run("", verb, "--fiel", "x").exitCode()).isEqualTo(ExitCode.USAGE);
         }
         for (String near : List.of("report", "expert", "imports", "exp")) {
-            assertThat(run("", near, "1")).isEqualTo(new Output(0, "OK\n", ""));
+            assertThat(run("", near, "1"))
+                    .extracting(Output::exitCode, Output::out)
+                    .containsExactly(0, "OK\n");
         }
     }
 }

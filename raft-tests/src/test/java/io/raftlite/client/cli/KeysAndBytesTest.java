@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,18 @@ class KeysAndBytesTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = ClientProgram.run(new Terminal(
+        int exitCode = ClientProgram.run(terminal(isTerminal, input, bytes, out, err, arguments));
+        return new Run(exitCode, out.toString(), err.toString(), bytes);
+    }
+
+    private static Terminal terminal(
+            boolean isTerminal,
+            byte[] input,
+            ByteArrayOutputStream bytes,
+            StringWriter out,
+            StringWriter err,
+            String... arguments) {
+        return new Terminal(
                 List.of(arguments),
                 new ByteArrayInputStream(input),
                 bytes,
@@ -92,8 +104,47 @@ class KeysAndBytesTest {
                 Map.of("RAFT_ENDPOINTS", endpoint.toString(), "RAFT_GROUP", "orders", "NO_COLOR", "1"),
                 isTerminal,
                 isTerminal,
-                () -> false));
-        return new Run(exitCode, out.toString(), err.toString(), bytes);
+                () -> false);
+    }
+
+    @Test
+    void a_listing_in_a_pipe_has_one_note_about_values_of_several_lines() {
+        client.transaction()
+                .set("ini/a", "x=1\ny=2")
+                .set("ini/b", "\n")
+                .submit()
+                .join();
+
+        Run scan = run("scan", "ini/");
+
+        assertThat(scan.out).isEqualTo("ini/a=x=1\ny=2\nini/b=\n\n");
+        assertThat(scan.err.lines()).singleElement().asString().contains("ini/a", "--keys or -o json");
+        assertThat(run("scan", "ini/", "--keys").err + run("scan", "ini/", "-o", "json").err)
+                .isEmpty();
+        assertThat(run(false, "get ini/a".getBytes(UTF_8), "submit", "--txn", "-").err)
+                .contains("several lines");
+    }
+
+    @Test
+    void a_watch_notes_a_delete_and_ends_at_the_awaited_value() {
+        run("set", "ready", "no");
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        Terminal terminal = terminal(
+                false, new byte[0], new ByteArrayOutputStream(), out, err, "get", "ready", "--watch", "--until", "yes");
+        CompletableFuture<Integer> exitCode =
+                CompletableFuture.supplyAsync(() -> ClientProgram.run(terminal), task -> new Thread(task).start());
+
+        await().atMost(WAIT).until(() -> out.toString().equals("no\n"));
+        run("del", "ready");
+        await().atMost(WAIT).until(() -> err.toString().contains("'ready' was deleted"));
+        assertThat(exitCode).isNotDone();
+        run("set", "ready", "yes");
+
+        assertThat(exitCode).succeedsWithin(WAIT).isEqualTo(ExitCode.DONE);
+        assertThat(out).hasToString("no\nyes\n");
+        run("set", "ready", "");
+        assertThat(run("get", "ready", "--watch", "--until", "").lines()).containsExactly("");
     }
 
     @Test

@@ -1,0 +1,24 @@
+package io.raftlite.client.cli;
+
+/** Warns once if a listing has a value of several lines, because a script would take the further lines for keys. */
+final class LineBreakNote {
+    private final CommandContext context;
+    private final String options;
+    private boolean isNoted;
+
+    /** @param options the options that give an unambiguous output */
+    LineBreakNote(CommandContext context, String options) {
+        this.context = context;
+        this.options = options;
+    }
+
+    /** Checks the line of a key, and returns it unchanged. */
+    String check(String key, String line) {
+        if (!isNoted && !context.isJson() && (line.contains("\n") || line.contains("\r"))) {
+            isNoted = true;
+            context.note("note: the value of " + KeyLines.key(key)
+                    + " has several lines, which look like keys in a pipe; in a script, use " + options);
+        }
+        return line;
+    }
+}
