@@ -34,6 +34,8 @@ class AllGroupsTest {
             "set x 1",
             "del x",
             "scan",
+            "export --prefix a",
+            "import --file - --dry-run",
             "status --watch",
             "leader",
             "transfer",
