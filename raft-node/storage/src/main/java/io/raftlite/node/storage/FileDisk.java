@@ -71,10 +71,19 @@ final class FileDisk implements Disk {
 
     /** @param fullDiskFsyncs shared by all that write to the same files */
     FileDisk(Path directory, Consumer<IOException> onFailedSync, AtomicLong fullDiskFsyncs, Reclaimer reclaimer) {
+        this(directory, onFailedSync, fullDiskFsyncs, reclaimer, FileKeys.Source.SYSTEM);
+    }
+
+    FileDisk(
+            Path directory,
+            Consumer<IOException> onFailedSync,
+            AtomicLong fullDiskFsyncs,
+            Reclaimer reclaimer,
+            FileKeys.Source source) {
         this.reclaimer = reclaimer;
         this.fullDiskFsyncs = fullDiskFsyncs;
         this.directory = directory;
-        this.keys = new FileKeys(directory, FileKeys.Source.SYSTEM);
+        this.keys = new FileKeys(directory, source);
         this.onFailedSync = onFailedSync;
     }
 
@@ -197,8 +206,31 @@ final class FileDisk implements Disk {
 
     @Override
     public File open(String name) throws IOException {
+        Object key = keys.readIfUnknown(name);
+        return new OpenFile(key == null ? openSameFile(name) : openUnknown(name, key));
+    }
+
+    /**
+     * Opens a file for the first time, and remembers it. If its key changes meanwhile, it begins again, once: overlayfs copies a
+     * file to its upper layer when it is first opened for writing, and the copy may have another key.
+     *
+     * <p>The second attempt hides no replacement. The first handle is closed unused, so nothing was read from the earlier file, and
+     * no write to it was acknowledged: it is as if the file had been replaced before this call. The handle that is returned was
+     * opened between two reads of the same key. And a key that is remembered already is never changed here.
+     */
+    private FileChannel openUnknown(String name, Object keyBefore) throws IOException {
+        FileChannel channel = openToWrite(name);
+        try {
+            if (keys.rememberIfUnchanged(name, keyBefore)) {
+                return channel;
+            }
+        } catch (IOException failure) {
+            channel.close();
+            throw failure;
+        }
+        channel.close();
         keys.remember(name);
-        return new OpenFile(openSameFile(name));
+        return openSameFile(name);
     }
 
     /** The check comes after the opening, so that no replacement fits between the two. */

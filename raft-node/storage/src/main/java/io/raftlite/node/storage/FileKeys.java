@@ -84,12 +84,22 @@ final class FileKeys {
 
     /** Remembers a file that is about to be opened, unless its name is known. */
     void remember(String name) throws IOException {
-        if ((SegmentHeader.isFileName(name) || SpareFiles.isTemporary(name)) && !keys.containsKey(name)) {
-            Object key = source.key(directory.resolve(name));
-            if (key != null) {
-                keys.putIfAbsent(name, key);
-            }
+        Object key = readIfUnknown(name);
+        if (key != null) {
+            keys.putIfAbsent(name, key);
         }
+    }
+
+    /** Returns the key of a file that should be remembered, and is not yet; otherwise null. */
+    @Nullable
+    Object readIfUnknown(String name) throws IOException {
+        boolean isTracked = SegmentHeader.isFileName(name) || SpareFiles.isTemporary(name);
+        return isTracked && !isKnown(name) ? source.key(directory.resolve(name)) : null;
+    }
+
+    /** Remembers a key if the file still has it. Returns false if not, or if another thread has remembered another key. */
+    boolean rememberIfUnchanged(String name, Object key) throws IOException {
+        return key.equals(source.key(directory.resolve(name))) && key.equals(keys.computeIfAbsent(name, unused -> key));
     }
 
     void forget(String name) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -84,8 +85,39 @@ class FileKeysTest {
     }
 
     /** Returns the keys of a directory whose version never changes. */
+    @Test
+    void a_file_may_get_another_key_only_when_it_is_first_opened(@TempDir Path data) throws IOException {
+        AtomicInteger inode = new AtomicInteger(1);
+        FileDisk disk = overlay(data, () -> inode.getAndUpdate(lower -> Math.max(lower, 2)));
+
+        disk.open(SEGMENT).close();
+        disk.requireSameFile(SEGMENT);
+        inode.set(3);
+
+        assertThatThrownBy(() -> disk.requireSameFile(SEGMENT)).isInstanceOf(ReplacedFileException.class);
+        assertThatThrownBy(() -> disk.open(SEGMENT)).isInstanceOf(ReplacedFileException.class);
+    }
+
+    @Test
+    void a_file_that_is_replaced_after_its_copy_up_is_not_opened(@TempDir Path data) throws IOException {
+        FileDisk disk = overlay(data, Object::new);
+
+        assertThatThrownBy(() -> disk.open(SEGMENT)).isInstanceOf(ReplacedFileException.class);
+    }
+
+    private static FileDisk overlay(Path data, Supplier<Object> key) throws IOException {
+        Files.createFile(data.resolve(SEGMENT));
+        return new FileDisk(data, failure -> {}, new AtomicLong(), FileDisk.Reclaimer.NONE, source("overlay", key));
+    }
+
     private static FileKeys remembered(String type, Supplier<Object> key) throws IOException {
-        FileKeys keys = new FileKeys(Path.of("data"), new FileKeys.Source() {
+        FileKeys keys = new FileKeys(Path.of("data"), source(type, key));
+        keys.remember(SEGMENT);
+        return keys;
+    }
+
+    private static FileKeys.Source source(String type, Supplier<Object> key) {
+        return new FileKeys.Source() {
             @Override
             public Object key(Path file) {
                 return key.get();
@@ -100,8 +132,6 @@ class FileKeysTest {
             public String type(Path file) {
                 return type;
             }
-        });
-        keys.remember(SEGMENT);
-        return keys;
+        };
     }
 }
