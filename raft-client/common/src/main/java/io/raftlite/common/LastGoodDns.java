@@ -67,7 +67,8 @@ public final class LastGoodDns {
      */
     public static LastGoodDns ofSystem(Duration timeout, Duration maxAge) {
         return new LastGoodDns(
-                new ShortCacheDns(host -> List.of(InetAddress.getAllByName(host)), System::nanoTime)::lookup,
+                new ShortCacheDns(host -> List.of(InetAddress.getAllByName(host)), ShortCacheDns::sinceFirstLookup)
+                        ::lookup,
                 LastGoodDns::startThread,
                 new Limits(timeout, FALLBACK_TIMEOUT, maxAge));
     }
@@ -97,6 +98,23 @@ public final class LastGoodDns {
             Thread.currentThread().interrupt();
             return known.orElseThrow(() -> unresolved(host, canceled));
         }
+    }
+
+    /**
+     * Returns the addresses of a host. If it has no last good address, this also starts the lookups of the alternatives that have
+     * none, so that a caller who tries one after the other waits for a slow DNS only once.
+     */
+    public List<InetAddress> lookup(String host, List<String> alternatives) throws UnknownHostException {
+        if (isUnknown(host)) {
+            alternatives.stream()
+                    .filter(other -> !other.equals(host) && isUnknown(other))
+                    .forEach(this::refresh);
+        }
+        return lookup(host);
+    }
+
+    private boolean isUnknown(String host) {
+        return needsDns(host) && known(host).isEmpty();
     }
 
     private synchronized Optional<List<InetAddress>> known(String host) {

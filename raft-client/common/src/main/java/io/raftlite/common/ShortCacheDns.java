@@ -23,6 +23,11 @@ public final class ShortCacheDns {
         List<InetAddress> lookup(String host) throws UnknownHostException;
     }
 
+    /** Is loaded by the first lookup. */
+    private static final class FirstLookup {
+        static final long NANOS = System.nanoTime();
+    }
+
     private static final long SPELLING_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int LETTERS = 5;
 
@@ -32,6 +37,15 @@ public final class ShortCacheDns {
     public ShortCacheDns(Resolver dns, LongSupplier nanoTime) {
         this.dns = dns;
         this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Returns the nanoseconds since the first call in this process. With this clock, the first lookups spell a name as it is. So they
+     * join those that the program has started just before, as the command line does, instead of waiting for DNS a second time.
+     */
+    static long sinceFirstLookup() {
+        long firstNanos = FirstLookup.NANOS;
+        return System.nanoTime() - firstNanos;
     }
 
     public List<InetAddress> lookup(String host) throws UnknownHostException {

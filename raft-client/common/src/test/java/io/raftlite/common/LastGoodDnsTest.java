@@ -52,6 +52,18 @@ class LastGoodDnsTest {
     }
 
     @Test
+    void a_first_lookup_starts_those_of_the_unknown_alternatives() throws UnknownHostException {
+        learn("known.test");
+        List<String> all = List.of("b.test", "c.test", "known.test", "127.0.0.1");
+
+        assertThatThrownBy(() -> hanging.lookup("b.test", all)).hasCauseInstanceOf(TimeoutException.class);
+
+        assertThat(background).hasSize(2);
+        background.forEach(Runnable::run);
+        assertThat(hanging.lookup("c.test", all)).isEqualTo(address(1));
+    }
+
+    @Test
     void an_address_that_is_too_old_is_not_used() throws UnknownHostException {
         LastGoodDns dns =
                 new LastGoodDns(this::resolve, task -> new Thread(task).start(), new Limits(LONG, LONG, Duration.ZERO));

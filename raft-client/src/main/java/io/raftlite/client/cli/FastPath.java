@@ -10,10 +10,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,33 +36,8 @@ final class FastPath {
     /** A node waits two election timeouts for a leader before it responds that nothing was done. */
     private static final int TIMEOUT_MILLIS = 3_000;
 
-    /** A slower lookup is left to the full client, after the other endpoints. */
+    /** The time for all lookups. A slower one is left to the full client, after the other endpoints. */
     private static final int LOOKUP_MILLIS = 1_000;
-
-    /** Puts a name into the JVM's cache. A connection's timeout does not cover its lookup, so that runs on a thread of its own. */
-    private static final class Lookup extends Thread {
-        private final String host;
-
-        private Lookup(String host) {
-            this.host = host;
-            setDaemon(true);
-        }
-
-        @Override
-        public void run() {
-            try {
-                InetAddress.getByName(host);
-            } catch (UnknownHostException unknown) {
-                // The connection reports it.
-            }
-        }
-
-        private boolean endsInTime() throws InterruptedException {
-            start();
-            join(LOOKUP_MILLIS);
-            return !isAlive();
-        }
-    }
 
     private String idempotencyKey = "";
     private boolean isOutcomeUnknown;
@@ -204,9 +177,10 @@ final class FastPath {
 
     /** Sends the command to the first node that listens. Returns its result, or empty if there is none. */
     private Optional<String> send(String command, List<URI> nodes) {
+        NameLookups lookups = new NameLookups(nodes, NameLookups.SYSTEM, LOOKUP_MILLIS);
         for (URI node : nodes) {
             try {
-                if (!new Lookup(node.getHost()).endsInTime()) {
+                if (!lookups.endsInTime(node)) {
                     continue;
                 }
                 HttpURLConnection connection =

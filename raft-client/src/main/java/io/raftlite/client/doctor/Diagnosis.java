@@ -372,6 +372,7 @@ public final class Diagnosis {
                     switch (UnreachableReason.of(node)) {
                         case SUSPENDED -> "look at the processes of ";
                         case NOT_OPENED -> "look at the log of ";
+                        case SLOW_DNS -> "check why DNS is slow for ";
                         default -> start;
                     };
             byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node);

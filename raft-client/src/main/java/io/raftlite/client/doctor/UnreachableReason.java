@@ -31,6 +31,9 @@ public enum UnreachableReason {
     SUSPENDED(
             Advice.of("its process is suspended or overloaded: resume it with kill -CONT PID, or look at its machine")),
     CONNECT_TIMEOUT(Advice.of("check that its machine runs, and that the network lets connections through")),
+    SLOW_DNS(Advice.of(
+            "check the DNS servers of this machine, use IP addresses, or wait longer: ",
+            new Advice("RaftClient.Builder.attemptTimeout()", "--timeout 30s"))),
     STOPPED(Advice.of("start it; if it runs, check its address and its port; if it ends again, its own log says why"));
 
     /** The advice for a node that is known to be a member of the group. */
@@ -61,6 +64,9 @@ public enum UnreachableReason {
         }
         if (http.isDistrust()) {
             return DISTRUSTED.status(url, "is not trusted: " + text);
+        }
+        if (http.awaitsLookup()) {
+            return SLOW_DNS.status(url, text);
         }
         if (http.isTimeout()) {
             return (http.sent() ? SUSPENDED : CONNECT_TIMEOUT).status(url, text);
@@ -110,7 +116,7 @@ public enum UnreachableReason {
 
     /** Returns whether no process is known to run at the address. */
     public boolean isDown() {
-        return this == STOPPED || this == CONNECT_TIMEOUT;
+        return this == STOPPED || this == CONNECT_TIMEOUT || this == SLOW_DNS;
     }
 
     /** Returns whether nothing at the address has responded. */

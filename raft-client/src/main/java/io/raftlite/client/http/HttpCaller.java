@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -198,6 +199,9 @@ public final class HttpCaller implements AutoCloseable {
         // waiting requests after each response.
         dispatcher.setMaxRequests(MAX_IN_FLIGHT);
         dispatcher.setMaxRequestsPerHost(MAX_IN_FLIGHT);
+        // Half of the time must be left for another endpoint.
+        LastGoodDns dns = LastGoodDns.ofSystem(
+                Durations.min(timeout.dividedBy(2), attemptTimeout.orElse(MAX_CONNECT)), MAX_ADDRESS_AGE);
         OkHttpClient.Builder client = new OkHttpClient.Builder()
                 .dispatcher(dispatcher)
                 .protocols(List.of(Protocol.HTTP_1_1))
@@ -207,11 +211,7 @@ public final class HttpCaller implements AutoCloseable {
                                 ? List.of(ConnectionSpec.MODERN_TLS, ConnectionSpec.CLEARTEXT)
                                 : List.of(ConnectionSpec.CLEARTEXT))
                 .proxy(Proxy.NO_PROXY)
-                // Half of the time must be left for another endpoint.
-                .dns(
-                        LastGoodDns.ofSystem(
-                                Durations.min(timeout.dividedBy(2), attemptTimeout.orElse(MAX_CONNECT)),
-                                MAX_ADDRESS_AGE)::lookup)
+                .dns(host -> dns.lookup(host, hosts(endpoints)))
                 // By default, all but five idle ones are closed, and many callers would open new ones all the time.
                 .connectionPool(new ConnectionPool(MAX_IN_FLIGHT, IDLE.toSeconds(), TimeUnit.SECONDS))
                 .addInterceptor(HttpCaller::unlessLate)
@@ -225,6 +225,14 @@ public final class HttpCaller implements AutoCloseable {
                 .eventListenerFactory(HttpCaller::progress);
         HttpRetries.off(client);
         this.client = (endpoints.hasEncrypted() ? security.secure(client) : client).build();
+    }
+
+    /** Returns the hosts in lower case, as OkHttp looks them up. */
+    private static List<String> hosts(Endpoints endpoints) {
+        return endpoints.all().stream()
+                .flatMap(node -> Stream.ofNullable(node.getHost()))
+                .map(host -> host.toLowerCase(Locale.ROOT))
+                .toList();
     }
 
     /** Fails a request whose deadline has passed in the queue, so that it is certainly not sent. */

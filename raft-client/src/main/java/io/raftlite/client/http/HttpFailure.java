@@ -27,8 +27,11 @@ public final class HttpFailure extends IOException {
         if (cause instanceof java.net.ConnectException) {
             return "connection refused";
         }
+        if (isLookupLate(cause)) {
+            return "no response from DNS";
+        }
         if (cause instanceof java.net.UnknownHostException) {
-            return isLookupLate(cause) ? "no response from DNS" : "no such host";
+            return "no such host";
         }
         if (cause instanceof java.io.InterruptedIOException) {
             return sent ? NO_RESPONSE : NO_CONNECTION;
@@ -45,7 +48,11 @@ public final class HttpFailure extends IOException {
         return sent ? "the connection broke: " + cause.getMessage() : String.valueOf(cause.getMessage());
     }
 
+    /** If the call has timed out during the lookup, OkHttp wraps the failure of the lookup into that timeout. */
     private static boolean isLookupLate(@Nullable Throwable cause) {
+        if (cause instanceof java.io.InterruptedIOException) {
+            return isLookupLate(cause.getCause());
+        }
         return cause instanceof java.net.UnknownHostException && cause.getCause() instanceof TimeoutException;
     }
 

@@ -71,4 +71,19 @@ class UnreachableReasonTest {
         assertThat(reason(UnreachableReason.statusAfter(NODE, new HttpFailure(new IOException("broken"), true))))
                 .isEqualTo(UnreachableReason.STOPPED);
     }
+
+    @Test
+    void a_slow_lookup_is_blamed_on_dns_also_if_the_call_times_out_first() {
+        IOException lookup = new java.net.UnknownHostException("a");
+        lookup.initCause(new java.util.concurrent.TimeoutException());
+        IOException call = new java.io.InterruptedIOException("timeout");
+        call.initCause(lookup);
+
+        for (IOException cause : java.util.List.of(lookup, call)) {
+            NodeStatus node = UnreachableReason.statusAfter(NODE, new HttpFailure(cause, false));
+
+            assertThat(node.problem()).isEqualTo("no response from DNS");
+            assertThat(reason(node)).isEqualTo(UnreachableReason.SLOW_DNS);
+        }
+    }
 }
