@@ -103,7 +103,7 @@ class FeedTest {
     private Reading read(String node, String query, String... headers) throws Exception {
         HttpResponse<Stream<String>> response = get(node, query, headers);
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.headers().firstValue("Content-Type")).hasValue("text/event-stream");
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("text/event-stream; charset=utf-8");
         return new Reading(response.body().iterator());
     }
 

@@ -218,6 +218,16 @@ class RolesTest {
     }
 
     @Test
+    void the_document_of_a_group_has_its_prefix_as_the_server() throws Exception {
+        for (String prefix : List.of("", "/groups/orders", "/groups/sums")) {
+            String document = send("admin", "GET", prefix + "/openapi.json").body();
+
+            assertThat(JsonParser.parseString(document).getAsJsonObject().get("servers"))
+                    .hasToString("[{\"url\":\"" + (prefix.isEmpty() ? "/" : prefix) + "\"}]");
+        }
+    }
+
+    @Test
     void the_table_has_every_route() throws Exception {
         Set<String> served = new TreeSet<>();
         for (String prefix : List.of("", "/groups/orders", "/groups/sums")) {

@@ -21,9 +21,14 @@ public final class ApiDocument {
 
     private ApiDocument() {}
 
-    /** Returns the document with these routes only. */
-    public static ApiResponse of(List<Route> routes) {
+    /**
+     * Returns the document with these routes only.
+     *
+     * @param server what their paths begin with: the prefix of a group, or a slash
+     */
+    public static ApiResponse of(List<Route> routes, String server) {
         JsonObject document = read();
+        document.getAsJsonArray("servers").get(0).getAsJsonObject().addProperty("url", server);
         Set<String> served = routes.stream()
                 .map(route -> route.method().toLowerCase(Locale.ROOT) + route.path())
                 .collect(Collectors.toSet());

@@ -11,6 +11,7 @@ import io.raftlite.node.http.Route;
 import io.raftlite.node.http.WaitingRoute;
 import io.raftlite.node.threads.Lazy;
 import io.raftlite.protocol.ClusterResponse;
+import io.raftlite.protocol.GroupPath;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.protocol.UpgradeResponse;
 import io.undertow.server.HttpHandler;
@@ -130,7 +131,14 @@ public final class NodeApi implements HttpHandler {
                         Permission.READ,
                         "GET",
                         "/openapi.json",
-                        request -> CompletableFuture.completedFuture(ApiDocument.of(routes()))));
+                        request -> CompletableFuture.completedFuture(ApiDocument.of(routes(), server(node)))));
+    }
+
+    /** Returns what the paths of a node begin with. The address of a group's member ends with the prefix of that group. */
+    private static String server(ServedNode node) {
+        return GroupPath.of(node.report().url().getRawPath())
+                .map(path -> GroupPath.prefix(path.group()))
+                .orElse("/");
     }
 
     /** Runs a handler in the background, because an I/O thread must not read the disk or dump all threads. */

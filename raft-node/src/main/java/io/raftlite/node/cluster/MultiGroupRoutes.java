@@ -150,8 +150,8 @@ public final class MultiGroupRoutes implements ResponseContext {
         restorer.ifPresent(own -> routes.add(own.route(this)));
         routes.addAll(host.recovery().coordinator().routes(this));
         admin.ifPresent(own -> routes.addAll(new CatalogRoutes(own, survey::chooseNodes, this).routes()));
-        routes.add(
-                new Route(Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes))));
+        routes.add(new Route(
+                Permission.READ, "GET", "/openapi.json", request -> completedFuture(ApiDocument.of(routes, "/"))));
         Set<String> paths = routes.stream().map(Route::path).collect(Collectors.toUnmodifiableSet());
         HttpHandler api = new ApiDispatcher(routes, this, memory, config.spoolDirectory());
         HttpHandler pages = exchange -> {

@@ -41,7 +41,7 @@ public final class Dashboard implements HttpHandler {
             "css", "text/css; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "json", ApiResponse.JSON,
-            "svg", "image/svg+xml",
+            "svg", "image/svg+xml; charset=utf-8",
             "png", "image/png");
 
     private static final Map<String, String> HEADERS = Map.of(

@@ -75,7 +75,8 @@ public final class ServerSentEventStream {
         ApiResponse.Endless body = exchange -> begin.accept(new ServerSentEventStream(exchange));
         // Without the header, some proxies would collect the messages.
         Map<String, String> headers = Map.of("X-Accel-Buffering", "no");
-        return new ApiResponse(200, "text/event-stream", headers, ByteBuffer.allocate(0), Optional.of(body));
+        return new ApiResponse(
+                200, "text/event-stream; charset=utf-8", headers, ByteBuffer.allocate(0), Optional.of(body));
     }
 
     /** Ends the stream after an hour, so that its client asks again, with a token that is still valid. Returns whether it did. */

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * response.
  */
 final class NdjsonBatchFormat implements BatchRequest.Format {
-    static final String CONTENT_TYPE = "application/x-ndjson";
+    static final String CONTENT_TYPE = "application/x-ndjson; charset=utf-8";
 
     private final Supplier<String> leader;
     private final TextWriter out = new TextWriter(ApiResponse.TYPICAL_CHARACTERS);
