@@ -3,7 +3,7 @@ import createClient from "openapi-fetch";
 import type { paths } from "./raft-lite.js";
 
 declare const process: { argv: string[] };
-const client = createClient<paths, `application/${string}`>({ baseUrl: process.argv[2] });
+const client = createClient<paths, `application/${string}json`>({ baseUrl: process.argv[2] });
 const get = (key: string) => client.GET("/api/v1/kv/{key}", { params: { path: { key } } });
 
 const put = await client.POST("/api/v1/kv/{key}", {

@@ -39,9 +39,14 @@ class OtherClientsTest {
     private String run(String line, String... more) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of(line.split(" ", -1)));
         command.addAll(List.of(more));
+        return run(directory, command);
+    }
+
+    /** Runs a command that must succeed, and returns what it printed. */
+    static String run(Path directory, List<String> command) throws InterruptedException {
         try (RunningProcess process = RunningProcess.start(directory, command, Map.of("NO_COLOR", "1"))) {
             assertThat(process.awaitExit(RunningProcess.LIMIT))
-                    .as("%s: %s", line, process.text())
+                    .as("%s: %s", command, process.text())
                     .isZero();
             return process.text();
         }

@@ -2,15 +2,21 @@ package io.raftlite.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.raftlite.node.api.ApiDocument;
 import io.raftlite.node.http.ApiRequest;
 import io.raftlite.node.http.EtagCondition;
 import io.raftlite.node.http.Parameter;
 import io.raftlite.node.http.Problem;
 import io.raftlite.node.http.Requester;
 import io.raftlite.node.http.Route;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +26,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the document {@code openapi.json} with the actual routes and responses. */
 class OpenApiTest {
@@ -209,8 +216,8 @@ class OpenApiTest {
     @ParameterizedTest
     @MethodSource("apis")
     void every_reference_leads_somewhere_and_every_component_is_used(Api api) {
-        List<String> references = new ArrayList<>();
-        forEachReference(api.document, references::add);
+        Stream<String> references =
+                objectsWith("$ref", api.document).map(one -> one.get("$ref").getAsString());
         List<String> components = new ArrayList<>();
         JsonObject referred = api.document.getAsJsonObject("components").deepCopy();
         referred.remove("securitySchemes");
@@ -219,21 +226,79 @@ class OpenApiTest {
                 .keySet()
                 .forEach(name -> components.add("#/components/" + kind.getKey() + "/" + name)));
 
-        assertThat(references.stream().distinct()).containsExactlyInAnyOrderElementsOf(components);
+        assertThat(references.distinct()).containsExactlyInAnyOrderElementsOf(components);
     }
 
-    private static void forEachReference(JsonElement element, Consumer<String> visitor) {
+    /** Returns the objects at any depth that have this field. */
+    private static Stream<JsonObject> objectsWith(String field, JsonElement element) {
         if (element.isJsonArray()) {
-            element.getAsJsonArray().forEach(item -> forEachReference(item, visitor));
-        } else if (element.isJsonObject()) {
-            element.getAsJsonObject().entrySet().forEach(field -> {
-                if (field.getKey().equals("$ref")) {
-                    visitor.accept(field.getValue().getAsString());
-                } else {
-                    forEachReference(field.getValue(), visitor);
-                }
-            });
+            return element.getAsJsonArray().asList().stream().flatMap(item -> objectsWith(field, item));
         }
+        if (!(element instanceof JsonObject object)) {
+            return Stream.of();
+        }
+        return Stream.concat(
+                Stream.of(object).filter(own -> own.has(field)),
+                object.asMap().values().stream().flatMap(value -> objectsWith(field, value)));
+    }
+
+    /** Returns the document with the routes of all kinds of nodes. */
+    private static JsonObject wholeDocument() throws IOException {
+        try (Reader in =
+                new InputStreamReader(ApiDocument.class.getResourceAsStream("openapi.json"), StandardCharsets.UTF_8)) {
+            return JsonParser.parseReader(in).getAsJsonObject();
+        }
+    }
+
+    private static Stream<JsonObject> schemasOfType(String type) throws IOException {
+        return objectsWith("type", wholeDocument())
+                .filter(schema -> schema.get("type") instanceof JsonArray types
+                        ? types.contains(new JsonPrimitive(type))
+                        : schema.get("type").equals(new JsonPrimitive(type)));
+    }
+
+    /** Without the format, OpenAPI Generator chooses 32 bits in Go, Java, C# and Rust. */
+    @Test
+    void every_integer_has_64_bits() throws IOException {
+        assertThat(schemasOfType("integer")).isNotEmpty().allMatch(schema -> new JsonPrimitive("int64")
+                .equals(schema.get("format")));
+    }
+
+    /** For {@code "type": ["object", "null"]}, openapi-python-client may generate code that imports a missing class. */
+    @Test
+    void an_object_that_may_be_null_is_one_of_two_schemas() throws IOException {
+        assertThat(schemasOfType("object")).noneMatch(schema -> schema.get("type") instanceof JsonArray);
+    }
+
+    @Test
+    void no_schema_has_the_name_that_go_gives_to_the_constructor_of_another() throws IOException {
+        Set<String> names = wholeDocument()
+                .getAsJsonObject("components")
+                .getAsJsonObject("schemas")
+                .keySet();
+
+        assertThat(names).noneMatch(name -> names.contains("New" + name));
+    }
+
+    /** Without a charset, Python's requests reads text as ISO 8859-1. JSON is always UTF-8, and has no such parameter. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HEAD /",
+                "HEAD /metrics",
+                "HEAD /api/v1/events",
+                "HEAD /api/v1/watch?key=text",
+                "GET /api/v1/kv/text?raw",
+                "GET /api/v1/export",
+                "POST /api/v1/submit-batch {\"command\":\"DEL none\"}"
+            })
+    void every_text_names_its_charset(String request) throws Exception {
+        String[] parts = request.split(" ", 3);
+        node.submit("SET text=1");
+
+        HttpResponse<String> response = node.send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
+
+        assertThat(response.headers().firstValue("Content-Type").orElseThrow()).endsWith("; charset=utf-8");
     }
 
     @Test
