@@ -72,7 +72,11 @@ record TlsCredentials(SSLContext context, X509ExtendedTrustManager trust, List<X
         @Nullable KeyStore store = null;
         if (authorities.isPresent()) {
             store = store();
-            for (X509Certificate ca : PemFile.read(authorities.get()).certificates()) {
+            List<X509Certificate> all = PemFile.read(authorities.get()).certificates();
+            KeyAlgorithms.requireAny(
+                    authorities.get(),
+                    all.stream().map(X509Certificate::getPublicKey).toList());
+            for (X509Certificate ca : all) {
                 store.setCertificateEntry("authority-" + store.size(), ca);
             }
         }
