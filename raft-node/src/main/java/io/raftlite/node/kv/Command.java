@@ -93,7 +93,7 @@ public final class Command {
     }
 
     /** Returns whether text commands take a key: it is one word without {@code =}. */
-    public static boolean isKey(String key) {
+    static boolean isKey(String key) {
         return !key.isEmpty() && key.indexOf('=') < 0 && skip(key, 0, false) == key.length();
     }
 

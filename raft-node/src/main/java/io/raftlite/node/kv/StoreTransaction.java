@@ -368,6 +368,11 @@ public record StoreTransaction(List<Condition> conditions, List<Step> steps) {
         }
     }
 
+    /** Returns whether text commands, such as {@code SET k=v}, take this key too. */
+    public static boolean isTextCommandKey(String key) {
+        return Command.isKey(key);
+    }
+
     /**
      * Validates a key, and returns it.
      *

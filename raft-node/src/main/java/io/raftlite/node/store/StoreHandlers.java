@@ -212,7 +212,7 @@ final class StoreHandlers {
     /** The usual hint is a text command, which takes only a key of one word. */
     private ApiResponse missing(String key) {
         String detail = "the key '" + key + "' has no value";
-        return Command.isKey(key)
+        return StoreTransaction.isTextCommandKey(key)
                 ? Problem.NOT_FOUND.response(detail, members, key)
                 : Problem.NOT_FOUND.withHint("set it: raft-client set -- KEY VALUE", detail, members);
     }
