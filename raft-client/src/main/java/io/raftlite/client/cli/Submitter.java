@@ -24,7 +24,7 @@ final class Submitter {
         /** Adds a line, and returns whether the lines so far have both a condition and a write. */
         private boolean add(String line, int number) {
             String verb = BareCommand.firstWord(line);
-            hasWrite |= BareCommand.isVerb(verb) && !verb.equalsIgnoreCase("GET");
+            hasWrite |= BareCommand.isVerb(verb) ? !verb.equalsIgnoreCase("GET") : TransactionText.isWrite(line);
             if (conditionLine == 0 && !BareCommand.isVerb(verb) && TransactionText.isCondition(line)) {
                 conditionLine = number;
             }

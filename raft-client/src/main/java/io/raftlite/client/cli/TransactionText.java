@@ -94,9 +94,17 @@ final class TransactionText {
 
     /** Returns whether a line has the form of a condition. */
     static boolean isCondition(String line) {
+        return matchesAny(line, IF_ABSENT, IF_VERSION, IF_VALUE);
+    }
+
+    /** Returns whether a line has the form of a step that changes keys. */
+    static boolean isWrite(String line) {
+        return matchesAny(line, SET, DELETE, DELETE_PREFIX);
+    }
+
+    private static boolean matchesAny(String line, Pattern... forms) {
         String part = BLANKS_AROUND.matcher(line).replaceAll("");
-        return Stream.of(IF_ABSENT, IF_VERSION, IF_VALUE)
-                .anyMatch(form -> form.matcher(part).matches());
+        return Stream.of(forms).anyMatch(form -> form.matcher(part).matches());
     }
 
     private void add(String line, int number) {

@@ -119,6 +119,17 @@ class InputTest {
     }
 
     @Test
+    void a_transaction_is_refused_although_its_write_is_no_command() {
+        for (String write : List.of("for 5m set owner = ann", "delete owner", "delete prefix owner/")) {
+            assertThat(cli.with("if owner is absent\n" + write + "\n").run())
+                    .as(write)
+                    .isEqualTo(2);
+        }
+
+        assertThat(submitted()).isEmpty();
+    }
+
+    @Test
     void a_transaction_that_arrives_late_is_refused_at_its_write() {
         String text = "#".repeat(4 << 20) + "\nif a = 1\nset a = 2\n";
 
