@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -97,14 +98,12 @@ final class ScanCommand extends Subcommand {
             Map<String, String> cluster = root().childVariables();
             Supplier<ChildProcess> child = command == null ? null : () -> ChildProcess.ofShell(command, cluster);
             LineBreakNote lineBreaks = new LineBreakNote(context, "-o json or --exec");
-            return new WatchPrinter(
-                            context,
-                            lines(),
-                            change -> Optional.of(context.oneLine(
-                                    lineBreaks.check(change.key(), lines().line(change.key(), change.bytes())))),
-                            child,
-                            from)
-                    .run(listener -> watch(context, listener));
+            Function<KeyChange, Optional<String>> text = change -> {
+                String line = lines().line(change.key(), change.bytes());
+                // The command of --exec gets each value whole, so its script needs no advice.
+                return Optional.of(context.oneLine(command == null ? lineBreaks.check(change.key(), line) : line));
+            };
+            return new WatchPrinter(context, lines(), text, child, from).run(listener -> watch(context, listener));
         }
         return scan(context);
     }

@@ -126,6 +126,19 @@ class KeysAndBytesTest {
     }
 
     @Test
+    void a_watch_advises_exec_for_a_value_of_several_lines_unless_it_has_that_option() {
+        // The binary value ends each watch.
+        client.transaction()
+                .set("hook/a", "x=1\ny=2")
+                .setBytes("hook/b", BYTES)
+                .submit()
+                .join();
+
+        assertThat(run("scan", "hook/", "--watch").err).contains("use -o json or --exec");
+        assertThat(run("scan", "hook/", "--watch", "--exec", "exit 0").err).doesNotContain("several lines");
+    }
+
+    @Test
     void a_watch_notes_a_delete_and_ends_at_the_awaited_value() {
         run("set", "ready", "no");
         StringWriter out = new StringWriter();
