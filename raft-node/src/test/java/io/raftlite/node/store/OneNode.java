@@ -107,7 +107,7 @@ public final class OneNode implements AutoCloseable {
         }
     }
 
-    private static OneNode start(NodeConfig config) throws Exception {
+    static OneNode start(NodeConfig config) throws Exception {
         StoreMachine machine = Machines.named("A");
         return lead(startNode(config, machine), machine);
     }

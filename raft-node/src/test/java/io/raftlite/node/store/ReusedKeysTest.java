@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
+import io.raftlite.node.NodeConfig;
+import io.raftlite.ports.FreePorts;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which requests count as the same under one idempotency key, before and after the store rises to version 4. */
 class ReusedKeysTest {
     private static final String REUSED = "was used for another command";
+    private static final String RESTORE = "/api/v1/restore?force=true";
     private static final String ONE = "0000000000000001";
     private static final String TWO = "0000000000000002";
 
@@ -133,6 +141,38 @@ class ReusedKeysTest {
                 assertThat(withoutMark(pair.first.sendTo(node, pair.key))).isEqualTo(results.get(pair));
             }
             assertThat(lock("a", TWO).sendTo(node, "lock")).contains(REUSED);
+        }
+    }
+
+    @Test
+    void snapshot_keeps_the_keys_of_both_versions_and_of_a_restore(@TempDir Path data) throws Exception {
+        NodeConfig config = NodeConfig.builder(
+                        "raft", "A", Map.of("A", URI.create("http://localhost:" + FreePorts.next())))
+                .data(data)
+                .heartbeat(Duration.ofMillis(20))
+                .electionTimeout(Duration.ofMillis(100))
+                .build();
+        Request request = compare("");
+        Map<String, JsonElement> restoreKey = Map.of("Idempotency-Key", new JsonPrimitive("restore"));
+        byte[] backup;
+        List<String> results = new ArrayList<>();
+        try (OneNode node = OneNode.start(config)) {
+            backup = node.backup();
+            assertThat(node.send("POST", RESTORE, restoreKey, backup).statusCode())
+                    .isEqualTo(200);
+            results.add(request.sendTo(node, "three"));
+            rise(node);
+            results.add(request.sendTo(node, "four"));
+            assertThat(node.send("POST", "/api/v1/snapshot", "").statusCode()).isEqualTo(200);
+        }
+
+        try (OneNode node = OneNode.start(config)) {
+            assertThat(List.of(withoutMark(request.sendTo(node, "three")), withoutMark(request.sendTo(node, "four"))))
+                    .isEqualTo(results);
+            assertThat(compare("\"expected\":\"v\",").sendTo(node, "four")).contains(REUSED);
+            assertThat(node.send("POST", RESTORE, restoreKey, backup).statusCode())
+                    .isEqualTo(409);
+            assertThat(node.send("GET", "/api/v1/kv/c?raw", "").body()).isEqualTo("v");
         }
     }
 
