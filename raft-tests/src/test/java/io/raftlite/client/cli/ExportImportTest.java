@@ -148,6 +148,35 @@ class ExportImportTest {
     }
 
     @Test
+    void the_count_of_keys_that_a_restore_leaves_out_names_its_group() throws Exception {
+        String all = directory.resolve("all").toString();
+        String one = directory.resolve("one").toString();
+        String note = "note: a restore leaves out 1 key";
+        try (LocalNodes<RaftGroups> nodes = new LocalNodes<>()) {
+            nodes.reserve("A");
+            URI node = nodes.addresses().get("A");
+            NodeConfig config = NodeConfig.builder("shop", "A", nodes.addresses())
+                    .data(directory.resolve("A"))
+                    .heartbeat(Duration.ofMillis(20))
+                    .electionTimeout(Duration.ofMillis(100))
+                    .build();
+            nodes.put("A", RaftGroups.builder(config).stores().start());
+            run(node, "", "groups", "create", "orders", "--on", "A");
+            run(node, "for 1h set a = 1", "submit", "--txn", "-", "--group=orders");
+
+            assertThat(List.of(
+                            run(node, "", "backup", all),
+                            run(node, "", "backup", "--verify", all),
+                            run(node, "", "restore", all, "--force", "--yes")))
+                    .allSatisfy(output -> assertThat(output.err()).containsOnlyOnce("orders: " + note));
+            assertThat(List.of(
+                            run(node, "", "backup", one, "--group=orders"),
+                            run(node, "", "restore", all, "--force", "--yes", "--group=orders")))
+                    .allSatisfy(output -> assertThat(output.err()).containsOnlyOnce(note));
+        }
+    }
+
+    @Test
     void a_backup_gives_the_same_lines_without_a_cluster() throws IOException {
         client.transaction()
                 .setBytes("app/logo", BINARY)
