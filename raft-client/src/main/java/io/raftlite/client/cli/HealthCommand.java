@@ -121,13 +121,16 @@ final class HealthCommand extends Subcommand {
         try {
             // Nodes that were removed may still run.
             return client.admin().members().all().stream().allMatch(member -> status.nodes().stream()
-                    .anyMatch(node -> node.id().equals(member.id()) && hasCaughtUp(node, index)));
+                    .anyMatch(node -> node.id().equals(member.id()) && hasCaughtUp(status, node, index)));
         } catch (RaftClientException.Unavailable restarting) {
             return false;
         }
     }
 
-    static boolean hasCaughtUp(NodeStatus node, long index) {
-        return node.reachable() && NodeStatuses.health(node).isReliable() && node.appliedIndex() >= index;
+    static boolean hasCaughtUp(ClusterStatus status, NodeStatus node, long index) {
+        return node.reachable()
+                && NodeStatuses.health(node).isReliable()
+                && !NodeStatuses.reportsCatchingUp(status, node)
+                && node.appliedIndex() >= index;
     }
 }

@@ -28,7 +28,7 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
     static final String MAY_HOLD_WRITES = "the copy may hold writes that the group lacks";
 
     /** A follower learns of a commit with the next message, so it is always a few entries behind. */
-    private static final long UP_TO_DATE_LAG = 100;
+    static final long UP_TO_DATE_LAG = 100;
 
     GroupState(ClusterStatus status, List<StatusReport> reports, List<Member> members) {
         this(

@@ -141,6 +141,11 @@ public final class NodeStatuses {
         return MemberHealth.ofCode(node.health()).orElse(MemberHealth.OK);
     }
 
+    /** Returns whether a node is lagging by its own report alone. A lag in entries is normal under load, and may never end. */
+    public static boolean reportsCatchingUp(ClusterStatus status, NodeStatus node) {
+        return health(node) == MemberHealth.LAGGING && status.lag(node) <= GroupState.UP_TO_DATE_LAG;
+    }
+
     /** Judges a cluster without the responses from which its status was made. */
     public static GroupHealth health(ClusterStatus status) {
         return new GroupState(status, List.of(), List.of()).health();

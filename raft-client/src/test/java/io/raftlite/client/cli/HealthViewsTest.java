@@ -81,7 +81,8 @@ class HealthViewsTest {
                 .extracting(Finding::what)
                 .anyMatch(what -> what.contains("C") && what.contains(row.finding));
         assertThat(StatusView.lines(status, List.of(), false).get(3)).contains(" " + words + " ");
-        assertThat(HealthCommand.hasCaughtUp(status.nodes().get(2), 0)).isEqualTo(row.tolerates == 1);
+        assertThat(HealthCommand.hasCaughtUp(status, status.nodes().get(2), 0))
+                .isEqualTo(row.tolerates == 1 && code != ConditionCode.CATCHING_UP);
         assertThat(printed(members, status))
                 .containsPattern("\nC .* " + words + " ")
                 .contains(row.tolerates == 0 ? "tolerates no failure" : "tolerates one failure");
