@@ -109,7 +109,7 @@ class ApiTransferTest {
 
             HttpResponse<String> another = cluster.send("GET", "/api/v1/backup", "");
             assertThat(ApiResponses.problem(another)).isEqualTo("503 overloaded");
-            assertThat(ApiResponses.detail(another)).isEqualTo("8 backups are running already");
+            assertThat(ApiResponses.detail(another)).isEqualTo("8 backups, or 4 exports, are running already");
             // Large bodies of peers are read by the server's own threads, which wait for none of these.
             assertThat(cluster.send("GET", "/api/v1/kv/large0", "").statusCode())
                     .isEqualTo(200);

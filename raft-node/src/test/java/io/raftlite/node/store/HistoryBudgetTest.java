@@ -92,7 +92,7 @@ class HistoryBudgetTest {
             history.changed(index, own, Content.of(own + index));
             history.applied(index);
             long unused = history.read(history.oldest(), index, key -> true, (at, key, value) -> assertThat(value)
-                    .isEqualTo(own + at));
+                    .isEqualTo(Content.of(own + at)));
         }
     }
 
