@@ -450,6 +450,19 @@ public final class RaftClient implements AutoCloseable {
         return cluster.timeout();
     }
 
+    /**
+     * Returns why a node last refused any request that this client then retried; empty if that was longer ago than {@code maxAge}. A caller
+     * that stops waiting for a future can report it. It is {@link RaftClientException.Refused} if the cluster is full or overloaded.
+     * It says nothing about the outcome: the request may still be applied.
+     */
+    public Optional<RaftClientException> lastRefusal(Duration maxAge) {
+        return cluster.endpoints()
+                .lastRefusal(maxAge)
+                .map(last -> NodeResponse.Problem.isBusy(last.code())
+                        ? new RaftClientException.Refused(last.detail(), last.code(), last.hint())
+                        : new RaftClientException.Unavailable(last.detail(), last.code(), last.hint()));
+    }
+
     /** Returns the text of the first place in a queue, which says who holds the lock; empty if nobody does. */
     public CompletableFuture<Optional<String>> holder(String queue) {
         return call(() -> LockQueues.first(queue), response -> LockQueues.holder(queue, response));

@@ -2,6 +2,7 @@ package io.raftlite.client.http;
 
 import io.raftlite.client.text.Endpoint;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -147,10 +148,11 @@ public final class Endpoints {
         lastRefusal = new Refusal(problem, System.nanoTime());
     }
 
-    /** Returns the last problem given to {@link #onRefusal}, unless it is older than {@code maxAgeNanos}. */
-    public Optional<NodeResponse.Problem> lastRefusal(long maxAgeNanos) {
+    /** Returns the last problem given to {@link #onRefusal}, unless it is older than {@code maxAge}. */
+    public Optional<NodeResponse.Problem> lastRefusal(Duration maxAge) {
         return Optional.ofNullable(lastRefusal)
-                .filter(refusal -> System.nanoTime() - refusal.atNanos <= maxAgeNanos)
+                .filter(refusal ->
+                        Duration.ofNanos(System.nanoTime() - refusal.atNanos).compareTo(maxAge) <= 0)
                 .map(Refusal::problem);
     }
 

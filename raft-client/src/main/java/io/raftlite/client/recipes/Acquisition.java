@@ -5,7 +5,6 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.RaftClientException.Unavailable;
-import io.raftlite.client.http.NodeResponse.Problem;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -93,17 +92,16 @@ final class Acquisition {
     private RaftClientException timedOut() {
         long maxAgeNanos =
                 Math.min(System.nanoTime() - startNanos, client.timeout().toNanos());
-        Optional<Problem> refusal = client.admin().requests().endpoints().lastRefusal(maxAgeNanos);
-        if (refusal.isPresent() && Problem.isBusy(refusal.get().code())) {
+        Optional<RaftClientException> refusal = client.lastRefusal(Duration.ofNanos(maxAgeNanos));
+        if (refusal.orElse(null) instanceof Refused busy) {
             return new Refused(
-                    "'" + name + "' was not acquired within " + timeout.toMillis() + " ms: "
-                            + refusal.get().detail(),
-                    refusal.get().code(),
-                    refusal.get().hint());
+                    "'" + name + "' was not acquired within " + timeout.toMillis() + " ms: " + busy.getMessage(),
+                    busy.code(),
+                    busy.hint());
         }
         return new Unavailable(
                 "'" + name + "' was not acquired: the cluster has not responded within " + timeout.toMillis() + " ms"
-                        + refusal.map(last -> "; the last refusal: " + last.detail())
+                        + refusal.map(last -> "; the last refusal: " + last.getMessage())
                                 .orElse(""),
                 "unreachable",
                 "see whether a majority of the nodes is up");
