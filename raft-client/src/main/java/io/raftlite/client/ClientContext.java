@@ -2,7 +2,12 @@ package io.raftlite.client;
 
 import io.raftlite.client.http.Endpoints;
 import io.raftlite.client.http.HttpCaller;
+import io.raftlite.client.http.StreamingCall;
+import io.raftlite.common.Durations;
+import io.raftlite.protocol.StatusResponse;
+import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The connections, endpoints and timeout that all parts of one client share.
@@ -11,6 +16,13 @@ import java.time.Duration;
  */
 record ClientContext(
         HttpCaller caller, Endpoints endpoints, LeaderCaller leader, ClientFutures calls, Duration timeout) {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Asks one node for its status, once and with a short timeout, so that a node that is down delays nobody for long. */
+    CompletableFuture<StatusResponse> status(URI node) {
+        return StreamingCall.status(caller.get(node, StatusResponse.PATH, Durations.min(STATUS_TIMEOUT, timeout)));
+    }
+
     /** Throws an exception if the client is closed. */
     void requireOpen() {
         if (caller.isClosed()) {

@@ -8,14 +8,11 @@ import io.raftlite.client.RaftClientException.Unavailable;
 import io.raftlite.client.admin.BadPathException;
 import io.raftlite.client.admin.ImportEntry;
 import io.raftlite.client.admin.ImportReader;
-import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
-import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +26,6 @@ final class ImportRun {
 
     /** The version of the store that takes bytes and any key. */
     private static final int EXTENDED_VERSION = 4;
-
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     record Options(boolean overwrites, boolean isDryRun, Consumer<Progress> progress) {}
 
@@ -107,10 +102,8 @@ final class ImportRun {
     private boolean hasRisen(ImportEntry entry) {
         var unused = ImportPreview.mayExist(client, entry.key());
         ClientContext cluster = client.cluster;
-        Duration timeout = Durations.min(STATUS_TIMEOUT, cluster.timeout());
-        List<CompletableFuture<StatusResponse>> nodes = cluster.endpoints().all().stream()
-                .map(node -> StreamingCall.status(cluster.caller().get(node, StatusResponse.PATH, timeout)))
-                .toList();
+        List<CompletableFuture<StatusResponse>> nodes =
+                cluster.endpoints().all().stream().map(cluster::status).toList();
         return nodes.stream()
                 .flatMap(node -> ClientFutures.await(node).versions().stream())
                 .anyMatch(versions -> versions.inForce() >= EXTENDED_VERSION);

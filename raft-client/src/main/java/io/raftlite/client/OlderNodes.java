@@ -3,18 +3,13 @@ package io.raftlite.client;
 import io.raftlite.client.RaftClientException.InvalidCommand;
 import io.raftlite.client.RaftClientException.Refused;
 import io.raftlite.client.http.NodeResponse;
-import io.raftlite.client.http.StreamingCall;
-import io.raftlite.common.Durations;
 import io.raftlite.protocol.StatusResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Explains the responses of nodes before release 1.6 to what only later ones can do. */
 final class OlderNodes {
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
-
     private OlderNodes() {}
 
     /** Checks that a listing repeats an option. An older node ignores it, and lists everything. */
@@ -31,12 +26,11 @@ final class OlderNodes {
         if (!(reason instanceof InvalidCommand)) {
             return CompletableFuture.failedFuture(reason);
         }
-        Duration timeout = Durations.min(STATUS_TIMEOUT, cluster.timeout());
         // A new client may know the leader only from a redirect, and the other members not yet.
         List<CompletableFuture<StatusResponse>> nodes = Stream.concat(
                         cluster.endpoints().leader().stream(), cluster.endpoints().all().stream())
                 .distinct()
-                .map(node -> StreamingCall.status(cluster.caller().get(node, StatusResponse.PATH, timeout)))
+                .map(cluster::status)
                 .toList();
         return CompletableFuture.allOf(nodes.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(all -> CompletableFuture.failedFuture(nodes.stream()
