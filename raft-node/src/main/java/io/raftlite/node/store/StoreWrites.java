@@ -59,8 +59,11 @@ final class StoreWrites {
 
     /** Returns whether the store takes bytes and any key, as far as this node has applied the log. */
     boolean hasRisen() {
-        return node.report().versions().map(VersionInfo::inForce).orElse(0L)
-                >= CommandKind.EXTENDED_TRANSACTION.version();
+        return versionInForce() >= CommandKind.EXTENDED_TRANSACTION.version();
+    }
+
+    private long versionInForce() {
+        return node.report().versions().map(VersionInfo::inForce).orElse(0L);
     }
 
     /** Marks the response to a command that was not applied again. */
@@ -217,8 +220,7 @@ final class StoreWrites {
 
     private CompletableFuture<ApiResponse> explain(Throwable failure, ByteBuffer command, Origin origin) {
         // A leader of release 1.5 knows no versions, and only says that the command is invalid.
-        if (CommandKind.versionNeededBy(command)
-                        > node.report().versions().map(VersionInfo::inForce).orElse(0L)
+        if (CommandKind.versionNeededBy(command) > versionInForce()
                 && Calls.reason(failure) instanceof RaftException.Rejected rejected
                 && rejected.reason() == RaftException.Rejected.Reason.INVALID) {
             return completedFuture(Problem.CONFLICT.response(
