@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -157,10 +158,13 @@ class TypedFailuresTest {
 
     @Test
     void a_clock_in_a_deadline_is_the_fault_of_apply() {
+        // A real clock may give two machines the same first deadlines.
+        AtomicLong wallClockMillis = new AtomicLong(1_800_000_000_000L);
+
         assertThatThrownBy(() -> check(() -> new Sound() {
                     @Override
                     long now() {
-                        return System.currentTimeMillis();
+                        return wallClockMillis.incrementAndGet();
                     }
                 }))
                 .hasMessageStartingWith("apply is deterministic")
