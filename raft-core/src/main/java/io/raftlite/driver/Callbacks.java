@@ -143,6 +143,7 @@ final class Callbacks implements Executor {
             completion.run();
         } catch (RuntimeException | Error failure) {
             logger.warn("{} [STATE] a callback has failed", name, failure);
+            loop.listenerFailed(failure);
         }
     }
 

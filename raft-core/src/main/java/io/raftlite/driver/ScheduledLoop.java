@@ -43,6 +43,10 @@ abstract class ScheduledLoop extends ReplicaLoop {
         scheduler.beforeWait();
     }
 
+    void listenerFailed(Throwable failure) {
+        scheduler.listenerFailed(failure);
+    }
+
     /** Returns a new executor that keeps the order of its tasks, and halts the member if one throws. */
     final SerialTasks serial() {
         return new SerialTasks(this::soon, this::halt);

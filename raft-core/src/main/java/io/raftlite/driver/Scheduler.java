@@ -20,6 +20,12 @@ public interface Scheduler {
      */
     default void beforeWait() {}
 
+    /**
+     * Called when a listener of the program has thrown, as that of {@link ReplicaDriver#onLeaderChange}. The member has logged the
+     * exception, and continues. A simulation fails its run here. It must not throw.
+     */
+    default void listenerFailed(Throwable failure) {}
+
     /** Returns whether tasks can run while a thread waits. If not, as in a simulation, a stop runs the last callbacks at once. */
     default boolean mayWait() {
         return true;

@@ -203,6 +203,11 @@ public final class DriverProcess<M extends StateMachine> {
         }
 
         @Override
+        public void listenerFailed(Throwable failure) {
+            world.fail(new SimulationException("a listener of " + id() + " has failed: " + failure, failure));
+        }
+
+        @Override
         public boolean mayWait() {
             return false;
         }

@@ -50,6 +50,18 @@ class DriverLeadershipTest {
     }
 
     @Test
+    void an_assertion_that_fails_in_a_listener_fails_the_run() {
+        AssertionError planted = new AssertionError("planted");
+        cluster.driver(follower).onLeaderChange(leader -> {
+            throw planted;
+        });
+
+        assertThatThrownBy(() -> cluster.run(Duration.ofSeconds(1)))
+                .hasMessageContainingAll("a listener of " + follower, "planted", "seed 1")
+                .hasRootCause(planted);
+    }
+
+    @Test
     void a_follower_refuses_a_transfer() {
         assertThatThrownBy(() -> cluster.await(cluster.driver(follower).transferLeadership(NodeId.NONE)))
                 .hasCauseInstanceOf(RaftException.NotLeader.class);
