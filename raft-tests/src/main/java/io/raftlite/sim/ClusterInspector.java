@@ -111,7 +111,8 @@ final class ClusterInspector {
             EntryId last = server.storage().last();
             SafetyChecker.require(
                     last.index() == committedLog.lastIndex() && committedLog.isStateAt(last.index(), server.machine()),
-                    server.id() + " has come to another state than the committed commands lead to");
+                    () -> server.id() + " has come to another state than the committed commands lead to"
+                            + committedLog.compareState(committedLog.lastIndex(), server.machine()));
         }
     }
 

@@ -5,11 +5,8 @@ import io.raftlite.Entry;
 import io.raftlite.EntryId;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.ApplyContext;
-import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.StateMachine;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +22,7 @@ final class CommittedLog {
      * the result.
      */
     private record Committed(
-            Entry entry, long observedTerm, Optional<ByteBuffer> command, Optional<ByteBuffer> result, int state) {}
+            Entry entry, long observedTerm, Optional<ByteBuffer> command, Optional<ByteBuffer> result) {}
 
     private static final long NEVER_OBSERVED = Long.MAX_VALUE;
 
@@ -36,8 +33,7 @@ final class CommittedLog {
     private final SessionModel sessions = new SessionModel();
     private final VersionModel versions;
     private final StateMachine machine;
-    private final boolean snapshotsMayDiffer;
-    private final int firstState;
+    private final ReferenceStates states;
     private Optional<TimerChecker> timers = Optional.empty();
 
     /** @param snapshotsMayDiffer whether equal states may have snapshots with different bytes */
@@ -45,8 +41,7 @@ final class CommittedLog {
         configurations.put(0L, bootstrap);
         this.machine = machine;
         this.versions = new VersionModel(machine);
-        this.snapshotsMayDiffer = snapshotsMayDiffer;
-        this.firstState = state(machine);
+        this.states = new ReferenceStates(machine, snapshotsMayDiffer);
     }
 
     /** Begins to check the timers of the reference machine; call it before the first command. */
@@ -62,9 +57,19 @@ final class CommittedLog {
 
     /** Returns whether a machine has the state that the commands up to an index lead to, as far as that can be compared. */
     boolean isStateAt(long index, StateMachine other) {
-        // An in-memory machine that is about to migrate to a database has no digest to compare.
-        boolean isComparable = machine instanceof AutoCommitMachine == other instanceof DurableStateMachine;
-        return index <= lastIndex() && (!isComparable || stateAt(index) == state(other));
+        if (index > lastIndex()) {
+            return false;
+        }
+        if (index > 0) {
+            // Refuses an index that the log has jumped over.
+            var unused = at(index);
+        }
+        return states.isStateAt(index, other);
+    }
+
+    /** Returns how the state of a typed machine differs from the one at an index, after a colon. */
+    String compareState(long index, StateMachine other) {
+        return states.compare(index, other);
     }
 
     /** Returns how a result differs from the one at an index, after a semicolon. */
@@ -74,21 +79,6 @@ final class CommittedLog {
                         + MachineInvariants.formatResults(
                                 machine, MachineHarness.bytes(other), MachineHarness.bytes(own), " and not "))
                 .orElse("");
-    }
-
-    /** Returns a hash of a machine's state; always 0 if snapshots may differ. */
-    private int state(StateMachine machine) {
-        if (snapshotsMayDiffer) {
-            return 0;
-        }
-        if (machine instanceof DurableStateMachine durable) {
-            return Arrays.hashCode(MachineCalls.digest(durable));
-        }
-        try {
-            return Arrays.hashCode(MachineCalls.content(machine.snapshot()));
-        } catch (IOException failure) {
-            throw new SimulationException("a state could not be written: " + failure, failure);
-        }
     }
 
     void add(Entry entry, long observedTerm) {
@@ -103,16 +93,17 @@ final class CommittedLog {
         }
         Optional<ByteBuffer> result = command.map(bytes -> apply(context, bytes));
         boolean changes = rises || command.isPresent();
-        int state = changes ? state(machine) : stateAt(entry.index() - 1);
-        committed.put(entry.index(), new Committed(entry, observedTerm, command, result, state));
+        if (changes) {
+            states.capture(entry.index());
+        }
+        committed.put(entry.index(), new Committed(entry, observedTerm, command, result));
         if (changes && timers.isPresent()) {
             timers.get().applied(context, command);
         }
         if (announcesJump(entry)) {
             EntryId target = new EntryId(entry.payload().getLong(2 * Long.BYTES), entry.term());
             Entry end = Entry.of(target, entry.timeMillis(), Entry.Type.NO_OP, ByteBuffer.allocate(0));
-            committed.put(
-                    target.index(), new Committed(end, NEVER_OBSERVED, Optional.empty(), Optional.empty(), state));
+            committed.put(target.index(), new Committed(end, NEVER_OBSERVED, Optional.empty(), Optional.empty()));
         }
     }
 
@@ -194,10 +185,6 @@ final class CommittedLog {
 
     Optional<ByteBuffer> result(long index) {
         return at(index).result;
-    }
-
-    private int stateAt(long index) {
-        return index == 0 ? firstState : at(index).state;
     }
 
     /** Returns the last entry that was seen to be committed in a term before {@code term}. */

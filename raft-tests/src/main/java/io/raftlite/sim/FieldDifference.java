@@ -96,8 +96,13 @@ record FieldDifference(String path, String one, String other) {
         return text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
     }
 
+    /** Returns the difference as a sentence, with {@code conjunction} between the two values. */
+    String format(String conjunction) {
+        return (path.isEmpty() ? "the value" : path) + " is " + one + conjunction + other;
+    }
+
     @Override
     public String toString() {
-        return (path.isEmpty() ? "the value" : path) + " is " + one + " and " + other;
+        return format(" and ");
     }
 }

@@ -265,7 +265,7 @@ final class MachineHarness {
 
     /** Returns where two snapshots differ, after a colon; empty if that cannot be told. */
     String difference(byte[] snapshot, byte[] other) {
-        return MachineInvariants.formatStates(machine, snapshot, other);
+        return MachineInvariants.formatStates(machine, snapshot, other, " and ");
     }
 
     /** Returns a query as readable text. The user's format is only for commands. */

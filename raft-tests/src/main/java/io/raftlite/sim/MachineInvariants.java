@@ -105,14 +105,14 @@ final class MachineInvariants {
     }
 
     /** Returns the first field in which two snapshots of a typed machine differ, after a colon; empty for other machines. */
-    static String formatStates(StateMachine machine, byte[] one, byte[] other) {
+    static String formatStates(StateMachine machine, byte[] one, byte[] other, String conjunction) {
         try {
             Optional<TypedMachine<?, ?, ?>> typed = typed(machine);
             if (typed.isPresent()) {
                 return FieldDifference.between(
                                 typed.get().decodeSnapshot(new ByteArrayInputStream(one)),
                                 typed.get().decodeSnapshot(new ByteArrayInputStream(other)))
-                        .map(field -> ": " + field)
+                        .map(field -> ": " + field.format(conjunction))
                         .orElse("");
             }
         } catch (IOException | RuntimeException unreadable) {

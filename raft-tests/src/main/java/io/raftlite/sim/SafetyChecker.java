@@ -119,7 +119,7 @@ final class SafetyChecker implements Observer {
         require(
                 committedLog.isStateAt(appliedIndex, machine),
                 () -> server.id() + " has another state at index " + appliedIndex
-                        + " than the committed commands lead to");
+                        + " than the committed commands lead to" + committedLog.compareState(appliedIndex, machine));
         committedLog.requireTimerAt(appliedIndex, machine);
     }
 

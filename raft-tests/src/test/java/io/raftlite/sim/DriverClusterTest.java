@@ -127,6 +127,18 @@ class DriverClusterTest {
     }
 
     @Test
+    void a_typed_machine_with_another_state_is_shown_with_the_difference() {
+        var cluster = founded(3);
+        Journal.write(cluster, 5);
+        cluster.awaitCalm();
+
+        cluster.machine("B").commands.set(1, 6L);
+
+        assertThatThrownBy(() -> cluster.await(cluster.driver("B").takeSnapshot()))
+                .hasMessageFindingMatch("B has another state at index \\d+ .*: \\[1] is 6 and not 5");
+    }
+
+    @Test
     void the_loss_of_an_acknowledged_command_fails_the_run() {
         var cluster = founded(3);
 
