@@ -122,9 +122,14 @@ public final class DriverCluster<M extends StateMachine, P> {
         return world.founders;
     }
 
-    /** Returns the ids of the members whose process runs, sorted. */
+    /** Returns the ids of the members whose process runs, sorted. A process outlives the {@code stop()} of its driver. */
     public List<String> running() {
         return List.copyOf(running.keySet());
+    }
+
+    /** Returns the running processes whose member has not stopped, sorted by id. */
+    Stream<DriverProcess<M>> active() {
+        return running.values().stream().map(Running::process).filter(process -> !process.hasStopped());
     }
 
     /** Returns the program of a running process. Each start makes a new one. */
@@ -163,15 +168,20 @@ public final class DriverCluster<M extends StateMachine, P> {
 
     /** Returns the running leader with the highest term. It may be isolated, and not know that yet. */
     public Optional<String> leader() {
-        return running.values().stream()
-                .map(one -> one.process.status())
+        return active().map(DriverProcess::status)
                 .filter(Status::isLeader)
                 .max(Comparator.comparingLong(Status::term))
                 .map(status -> status.self().value());
     }
 
-    /** Starts a process with what its disk has. An exception of the program leaves it crashed. */
+    /**
+     * Starts a process with what its disk has, also in place of one whose driver has stopped. An exception of the program leaves it
+     * crashed.
+     */
     public void start(String id) {
+        if (running.containsKey(id) && require(id).process.hasStopped()) {
+            crash(id);
+        }
         DriverServer server = world.server(id);
         DriverProcess<M> process = server.start(machines.get());
         try {
@@ -286,7 +296,7 @@ public final class DriverCluster<M extends StateMachine, P> {
 
     /**
      * Runs until the injected faults have ended, heals the network, and runs until each running member of the leader's configuration has
-     * applied the leader's whole log. Fails the run if that takes a simulated minute.
+     * applied the leader's whole log. A member that has stopped is not awaited. Fails the run if that takes a simulated minute.
      */
     public void awaitCalm() {
         run(nemesis.remaining());
@@ -297,8 +307,7 @@ public final class DriverCluster<M extends StateMachine, P> {
     private boolean isCalm() {
         Status leader = leader().map(id -> require(id).process.status()).orElse(null);
         return leader != null
-                && running.values().stream()
-                        .map(one -> one.process.status())
+                && active().map(DriverProcess::status)
                         .filter(status -> leader.configuration().contains(status.self()))
                         .allMatch(status ->
                                 status.term() == leader.term() && status.appliedIndex() == leader.lastIndex());

@@ -54,7 +54,7 @@ final class DriverNemesis {
     }
 
     private void inject() {
-        List<String> running = cluster.running();
+        List<String> running = cluster.active().map(DriverProcess::id).toList();
         if (running.isEmpty()) {
             repair();
             return;

@@ -105,6 +105,6 @@ final class DriverNetwork {
     }
 
     private Optional<ReplicaDriver> driver(NodeId id) {
-        return process(id).flatMap(DriverProcess::driver);
+        return process(id).filter(one -> !one.hasStopped()).flatMap(DriverProcess::driver);
     }
 }

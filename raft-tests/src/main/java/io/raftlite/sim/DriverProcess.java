@@ -45,6 +45,7 @@ public final class DriverProcess<M extends StateMachine> {
     private @Nullable Replica replica;
     private Status status;
     private boolean hasEnded;
+    private boolean hasStopped;
 
     DriverProcess(DriverWorld world, DriverServer server, M machine, Lots random) {
         this.world = world;
@@ -133,6 +134,11 @@ public final class DriverProcess<M extends StateMachine> {
         return status;
     }
 
+    /** Returns whether the member has stopped or halted. The program may still run, and the last status says nothing any more. */
+    boolean hasStopped() {
+        return hasStopped;
+    }
+
     boolean isHalted() {
         return replica != null && replica.halted().isPresent();
     }
@@ -153,6 +159,8 @@ public final class DriverProcess<M extends StateMachine> {
         driver = member;
         member.report(own -> replica = own);
         var unused = member.stopped().whenComplete((done, failure) -> {
+            hasStopped = true;
+            world.record(id() + " has stopped its member");
             if (failure != null && !hasEnded && !world.checker.isRetired()) {
                 Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
                 world.fail(new SimulationException(id() + " halted: " + describe(cause), cause));

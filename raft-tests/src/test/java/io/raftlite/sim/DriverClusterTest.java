@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link DriverCluster} gives to a program, and what it detects. */
 class DriverClusterTest {
@@ -98,6 +100,29 @@ class DriverClusterTest {
         cluster.awaitCalm();
 
         assertThat(cluster.machine("A").commands).containsExactly(0L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_member_that_has_stopped_is_neither_awaited_nor_restarted_by_faults_and_can_start_again(boolean leads) {
+        var cluster = founded(3);
+        String stopped = cluster.running().stream()
+                .filter(id -> id.equals(cluster.awaitLeader()) == leads)
+                .findFirst()
+                .orElseThrow();
+        ReplicaDriver driver = cluster.driver(stopped);
+
+        cluster.await(driver.stop());
+        assertThat(cluster.awaitLeader()).isNotEqualTo(stopped);
+        cluster.injectFaults(Duration.ofSeconds(30));
+        cluster.awaitCalm();
+        Journal.write(cluster, 1);
+        cluster.awaitCalm();
+        assertThat(cluster.driver(stopped)).isSameAs(driver);
+
+        cluster.start(stopped);
+        cluster.awaitCalm();
+        assertThat(cluster.machine(stopped).commands).containsExactly(0L, 1L);
     }
 
     @Test
