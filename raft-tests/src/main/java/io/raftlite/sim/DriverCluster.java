@@ -64,6 +64,7 @@ public final class DriverCluster<M extends StateMachine, P> {
         this.world = new DriverWorld(builder.seed, builder.founders, reference, builder.snapshotsMayDiffer);
         this.nemesis = new DriverNemesis(this, world);
         this.random = new Lots(builder.seed, "programs");
+        world.onMoment(nemesis::reached);
         builder.founders.forEach(world::server);
         if (!builder.isChecked) {
             world.checker.retire();
@@ -266,7 +267,8 @@ public final class DriverCluster<M extends StateMachine, P> {
 
     /**
      * Injects random faults during the next simulated {@code time}, and then ends them; returns at once. They are partitions, one-way
-     * cuts, crashes, restarts, power cuts of all members, and lost, duplicated, damaged and late messages.
+     * cuts, crashes, restarts, power cuts of all members, and lost, duplicated, damaged and late messages. Some are aimed: they come
+     * right after a leader has sent an append, between a commit and its response, or right after a snapshot.
      */
     public void injectFaults(Duration time) {
         nemesis.begin(time);

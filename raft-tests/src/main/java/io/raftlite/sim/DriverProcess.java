@@ -176,11 +176,19 @@ public final class DriverProcess<M extends StateMachine> {
 
     /** Passes what the member does to the checker and the network. */
     private final class Connection implements MemberTransport {
+        /** The end of the log when this member last became leader. The later entries are requests that it has taken. */
+        private long electedAtIndex = Long.MAX_VALUE;
+
         @Override
         public void send(Message message) {
             if (!hasEnded) {
                 world.failures.checkInCallback(() -> world.checker.sent(server, message));
                 world.network.send(message);
+                if (message instanceof Message.AppendRequest append
+                        && !append.entries().isEmpty()
+                        && append.previous().index() + append.entries().size() > electedAtIndex) {
+                    world.reached(Moment.APPEND_SENT, DriverProcess.this);
+                }
             }
         }
 
@@ -195,6 +203,23 @@ public final class DriverProcess<M extends StateMachine> {
             status = now;
             if (!hasEnded) {
                 world.failures.checkInCallback(() -> world.checker.stepped(server, before, now));
+                reportMoments(before, now);
+            }
+        }
+
+        private void reportMoments(Status before, Status now) {
+            if (!now.isLeader()) {
+                electedAtIndex = Long.MAX_VALUE;
+            } else if (!before.isLeader()) {
+                electedAtIndex = now.lastIndex();
+            }
+            if (now.commitIndex() > Math.max(before.commitIndex(), electedAtIndex)) {
+                world.reached(Moment.COMMITTED, DriverProcess.this);
+            }
+            // The first status of a process has the snapshot from which it has started.
+            if (before.lastIndex() > 0
+                    && now.snapshot().index() > before.snapshot().index()) {
+                world.reached(Moment.SNAPSHOT_SAVED, DriverProcess.this);
             }
         }
     }

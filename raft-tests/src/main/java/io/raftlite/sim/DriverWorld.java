@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /** What the servers of a {@link DriverCluster} share: time, network, the checker, and the report of a failure. */
@@ -24,6 +25,7 @@ final class DriverWorld {
     final SimClock clock = new SimClock(events::now);
 
     private Faults faults = Faults.NONE;
+    private BiConsumer<Moment, DriverProcess<?>> onMoment = (moment, process) -> {};
 
     /** @param reference the machine to which the checker applies the committed commands */
     DriverWorld(long seed, List<String> founders, StateMachine reference, boolean snapshotsMayDiffer) {
@@ -49,6 +51,14 @@ final class DriverWorld {
         faults = all;
         network.links().faults(all);
         servers.values().forEach(server -> server.faults(all));
+    }
+
+    void onMoment(BiConsumer<Moment, DriverProcess<?>> listener) {
+        onMoment = listener;
+    }
+
+    void reached(Moment moment, DriverProcess<?> process) {
+        onMoment.accept(moment, process);
     }
 
     void record(String event) {
