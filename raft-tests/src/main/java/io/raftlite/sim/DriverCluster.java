@@ -65,6 +65,7 @@ public final class DriverCluster<M extends StateMachine, P> {
         this.nemesis = new DriverNemesis(this, world);
         this.random = new Lots(builder.seed, "programs");
         world.onMoment(nemesis::reached);
+        SeedRun.reportWith(world.failures);
         builder.founders.forEach(world::server);
         if (!builder.isChecked) {
             world.checker.retire();
@@ -100,22 +101,14 @@ public final class DriverCluster<M extends StateMachine, P> {
     /**
      * Runs a test with each seed from {@code first} to {@code last}, inclusive.
      *
-     * @throws SimulationException at the first failure, also of an assertion; it names the seed
+     * @throws SimulationException at the first failure, also of an assertion. It names the seed, and has the last
+     *     events of the last cluster that the test has made on this thread
      */
     public static void forSeeds(long first, long last, LongConsumer test) {
         if (first > last) {
             throw new IllegalArgumentException("there is no seed from " + first + " to " + last);
         }
-        LongStream.rangeClosed(first, last).forEach(seed -> {
-            try {
-                test.accept(seed);
-            } catch (RuntimeException | AssertionError failure) {
-                if (failure instanceof SimulationException known && known.hasReport()) {
-                    throw known;
-                }
-                throw new SimulationException(failure + System.lineSeparator() + DriverWorld.replay(seed), failure);
-            }
-        });
+        LongStream.rangeClosed(first, last).forEach(seed -> new SeedRun(seed).run(test));
     }
 
     /** Returns the ids of the first members. */

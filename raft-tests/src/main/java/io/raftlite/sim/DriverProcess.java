@@ -202,7 +202,7 @@ public final class DriverProcess<M extends StateMachine> {
             Status before = status;
             status = now;
             if (!hasEnded) {
-                world.failures.checkInCallback(() -> world.checker.stepped(server, before, now));
+                world.stepped(server, before, now);
                 reportMoments(before, now);
             }
         }

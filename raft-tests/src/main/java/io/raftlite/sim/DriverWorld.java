@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import io.raftlite.Status;
 import io.raftlite.replica.StateMachine;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,12 @@ final class DriverWorld {
     /** No clock of a server drifts. */
     final SimClock clock = new SimClock(events::now);
 
+    private final CommittedLog committed;
+
+    /** Faults, leaders and commands. In {@link #trace}, a few seconds of heartbeats displace them. */
+    private final EventTrace outline = new EventTrace();
+
+    private long outlinedIndex;
     private Faults faults = Faults.NONE;
     private BiConsumer<Moment, DriverProcess<?>> onMoment = (moment, process) -> {};
 
@@ -33,9 +40,9 @@ final class DriverWorld {
         this.founders = founders;
         Configuration initial =
                 Configuration.ofVoters(founders.stream().map(NodeId::of).toList());
-        this.checker =
-                new SafetyChecker(servers::get, new CommittedLog(initial, reference, snapshotsMayDiffer), id -> clock);
-        this.failures = new FailureReporter(seed, events, trace, this::describeServers);
+        this.committed = new CommittedLog(initial, reference, snapshotsMayDiffer);
+        this.checker = new SafetyChecker(servers::get, committed, id -> clock);
+        this.failures = new FailureReporter(seed, events, trace, this::describeRun);
         this.network = new DriverNetwork(seed, events, trace, servers);
     }
 
@@ -63,6 +70,24 @@ final class DriverWorld {
 
     void record(String event) {
         trace.add(events.now(), event.hashCode(), () -> event);
+        outline.add(events.now(), 0, () -> event);
+    }
+
+    /** Checks a step of a member, and records the commands that it has committed. */
+    void stepped(DriverServer server, Status before, Status now) {
+        if (now.isLeader() && !before.isLeader()) {
+            record(server.id() + " leads term " + now.term());
+        }
+        failures.checkInCallback(() -> checker.stepped(server, before, now));
+        for (long index : committed.between(outlinedIndex, Long.MAX_VALUE)) {
+            outlinedIndex = index;
+            if (committed.command(index).isPresent()) {
+                outline.add(
+                        events.now(),
+                        0,
+                        () -> server.id() + " commits index " + index + ": " + committed.describe(index));
+            }
+        }
     }
 
     /** Fails the run after the current event. A driver and its futures would swallow an exception. */
@@ -75,7 +100,7 @@ final class DriverWorld {
     /** Runs events until a condition holds or the time is over, and returns whether it holds. */
     boolean runUntil(Duration limit, BooleanSupplier condition) {
         long endNanos = events.now() + limit.toNanos();
-        return failures.runWithReport(() -> {
+        try {
             for (boolean hasMore = true; ; hasMore = events.step(endNanos)) {
                 failures.throwIfFailed();
                 boolean holds = condition.getAsBoolean();
@@ -83,16 +108,15 @@ final class DriverWorld {
                     return holds;
                 }
             }
-        });
+        } catch (RuntimeException | AssertionError failure) {
+            throw failures.withReport(failure);
+        }
     }
 
-    private String describeServers() {
-        StringBuilder text = new StringBuilder();
+    private String describeRun() {
+        StringBuilder text = new StringBuilder(
+                String.format("the last faults, leaders and commands:%n%sthe members:%n", outline.text()));
         servers.values().forEach(server -> text.append("  ").append(server).append(System.lineSeparator()));
-        return text + replay(seed);
-    }
-
-    static String replay(long seed) {
-        return "this seed alone: DriverCluster.forSeeds(" + seed + ", " + seed + ", …)";
+        return text + SeedRun.replayOfCurrent(seed);
     }
 }

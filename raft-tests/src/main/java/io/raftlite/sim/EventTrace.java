@@ -13,12 +13,22 @@ final class EventTrace {
     private record Event(long atNanos, Supplier<String> text) {}
 
     private final ArrayDeque<Event> last = new ArrayDeque<>();
+    private final int kept;
     private long hash = 1;
+
+    EventTrace() {
+        this(1);
+    }
+
+    /** Keeps {@code factor} times the usual number of events. */
+    EventTrace(int factor) {
+        this.kept = factor * KEPT;
+    }
 
     /** Adds an event. The text is created only if it is read, so it must use only values that do not change. */
     void add(long atNanos, long fingerprint, Supplier<String> text) {
         hash = Lots.with(Lots.with(hash, atNanos), fingerprint);
-        if (last.size() == KEPT) {
+        if (last.size() == kept) {
             last.remove();
         }
         last.add(new Event(atNanos, text));

@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +21,19 @@ final class FailureReporter {
     }
 
     /** Adds the report to a failure, unless it already has one. */
-    SimulationException withReport(RuntimeException failure) {
+    SimulationException withReport(Throwable failure) {
+        return withReport(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString), failure);
+    }
+
+    /** Like {@link #withReport(Throwable)}, with another text above the report. */
+    SimulationException withReport(String headline, Throwable failure) {
         if (failure instanceof SimulationException known && known.hasReport()) {
             return known;
         }
         String report = String.format(
                 Locale.ROOT,
                 "%s%nseed %d, after %d events; the last of them:%n%s%s",
-                failure.getMessage(),
+                headline,
                 seed,
                 eventQueue.executed(),
                 trace.text(),

@@ -194,6 +194,30 @@ class DriverClusterTest {
     }
 
     @Test
+    void a_failed_assertion_has_the_faults_and_commands_before_a_long_calm_and_the_last_messages() {
+        assertThatThrownBy(() -> DriverCluster.forSeeds(3, 9, seed -> {
+                    var cluster = DriverCluster.of(3, seed + 100, Journal::new, DriverProcess::start);
+                    Journal.write(cluster, 4711);
+                    cluster.restart("B");
+                    cluster.run(Duration.ofSeconds(30));
+                    assertThat(cluster.machine("B").commands).as("planted").isEmpty();
+                }))
+                .hasMessageFindingMatch("(?s)planted.*Heartbeat.*leads term 1.*commits index \\d+: 4711.*B crashes")
+                .hasMessageContaining("forSeeds(3, 3")
+                .hasCauseInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void an_assertion_that_fails_in_a_timer_has_the_last_events() {
+        var cluster = founded(3);
+        cluster.program("A")
+                .scheduler()
+                .schedule(() -> assertThat(1).as("planted").isZero(), 1, TimeUnit.MILLISECONDS);
+
+        assertThatThrownBy(() -> cluster.run(SECOND)).hasMessageContainingAll("planted", "leads term 1", "seed 1");
+    }
+
+    @Test
     void a_mistake_of_a_test_is_named() {
         var cluster = founded(3);
         cluster.crash("B");
