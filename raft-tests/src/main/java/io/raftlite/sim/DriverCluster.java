@@ -50,6 +50,7 @@ public final class DriverCluster<M extends StateMachine, P> {
     private final Function<DriverProcess<M>, P> programs;
     private final DriverWorld world;
     private final DriverNemesis nemesis;
+    private final DriverClient<M> client;
     private final Lots random;
     private final Map<String, Running<M, P>> running = new TreeMap<>();
 
@@ -63,6 +64,7 @@ public final class DriverCluster<M extends StateMachine, P> {
         }
         this.world = new DriverWorld(builder.seed, builder.founders, reference, builder.snapshotsMayDiffer);
         this.nemesis = new DriverNemesis(this, world);
+        this.client = new DriverClient<>(this, world);
         this.random = new Lots(builder.seed, "programs");
         world.onMoment(nemesis::reached);
         SeedRun.reportWith(world.failures);
@@ -150,6 +152,11 @@ public final class DriverCluster<M extends StateMachine, P> {
                 .process
                 .driver()
                 .orElseThrow(() -> new IllegalStateException("the program of " + id + " has not started its member"));
+    }
+
+    /** Returns a client that retries at whichever member leads. Under faults, a request to one {@link #driver} often fails. */
+    public DriverClient<M> client() {
+        return client;
     }
 
     private Running<M, P> require(String id) {
@@ -279,7 +286,9 @@ public final class DriverCluster<M extends StateMachine, P> {
 
     /** Runs until a future is complete, and returns its {@code join()}. Fails the run after a simulated minute. */
     public <T> T await(CompletableFuture<T> future) {
-        awaitUntil("a future is still open, as those of a crashed process stay", future::isDone);
+        awaitUntil(
+                "a future is still open, as those of a crashed process stay; those of client() outlive a crash",
+                future::isDone);
         return future.join();
     }
 

@@ -247,11 +247,7 @@ public final class DriverProcess<M extends StateMachine> {
 
         @Override
         public void beforeWait() {
-            SimulationException failure = new SimulationException(
-                    "join() or get() waits for an open future of " + id()
-                            + ", but a simulation has one thread; use a callback in a program, and cluster.await(future) in a test");
-            world.fail(failure);
-            throw failure;
+            throw world.failWait(id());
         }
     }
 }

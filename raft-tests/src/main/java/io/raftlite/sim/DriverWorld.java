@@ -28,7 +28,7 @@ final class DriverWorld {
     private final CommittedLog committed;
 
     /** Faults, leaders and commands. In {@link #trace}, a few seconds of heartbeats displace them. */
-    private final EventTrace outline = new EventTrace();
+    private final EventTrace outline = new EventTrace(3);
 
     private long outlinedIndex;
     private Faults faults = Faults.NONE;
@@ -95,6 +95,15 @@ final class DriverWorld {
         failures.checkInCallback(() -> {
             throw failure;
         });
+    }
+
+    /** Fails the run because of a wait for a future of {@code owner}, and returns the exception that ends the wait. */
+    SimulationException failWait(String owner) {
+        SimulationException failure = new SimulationException(
+                "join() or get() waits for an open future of " + owner
+                        + ", but a simulation has one thread; use a callback in a program, and cluster.await(future) in a test");
+        fail(failure);
+        return failure;
     }
 
     /** Runs events until a condition holds or the time is over, and returns whether it holds. */
