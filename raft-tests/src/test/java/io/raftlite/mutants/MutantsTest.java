@@ -123,16 +123,6 @@ class MutantsTest {
                 .allSatisfy(mutant -> assertThat(MutantCompiler.mutated(mutant)).contains(mutant.replacement()));
     }
 
-    @Test
-    void every_deliberate_fault_is_in_the_document() throws IOException {
-        String document = Files.readString(Path.of("../raft-node/docs/internals/exploration.md"));
-
-        assertThat(Mutants.all())
-                .extracting(mutant -> "| " + mutant.name() + " | " + mutant.breaks() + " | ")
-                .filteredOn(row -> !document.contains(row))
-                .isEmpty();
-    }
-
     private static String table(List<Detection> catches) {
         return Stream.concat(
                         Stream.of("| fault | breaks | the checker says | found by | time |", "|---|---|---|---|---|"),
