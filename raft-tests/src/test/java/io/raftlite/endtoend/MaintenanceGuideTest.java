@@ -54,8 +54,9 @@ class MaintenanceGuideTest {
     @Test
     @Tag("long")
     void a_cluster_survives_each_emergency() throws Exception {
-        terminals.follow("guide/start.md", "guide/store.md");
-        terminals.type("raft-client backup monday");
+        terminals.follow("guide/start.md");
+        terminals.type("raft-client backup monday"); // with the one key that routine.md shows
+        terminals.follow("guide/store.md");
 
         terminals.follow("guide/emergencies.md");
 
