@@ -40,6 +40,7 @@ public final class DriverClient<M extends StateMachine> {
     private final DriverCluster<M, ?> cluster;
     private final DriverWorld world;
     private long commands;
+    private long openCalls;
 
     DriverClient(DriverCluster<M, ?> cluster, DriverWorld world) {
         this.cluster = cluster;
@@ -73,6 +74,10 @@ public final class DriverClient<M extends StateMachine> {
         });
     }
 
+    boolean isIdle() {
+        return openCalls == 0;
+    }
+
     private String nextKey() {
         commands++;
         return "DriverClient " + commands;
@@ -81,6 +86,8 @@ public final class DriverClient<M extends StateMachine> {
     private <T> CompletableFuture<T> call(Function<String, CompletableFuture<T>> request) {
         Call<T> call = new Call<>(request);
         call.poll();
+        openCalls++;
+        var unused = call.result.whenComplete((value, failure) -> openCalls--);
         return call.result;
     }
 
@@ -105,7 +112,7 @@ public final class DriverClient<M extends StateMachine> {
             }
             if (world.events.now() >= deadlineNanos) {
                 result.completeExceptionally(
-                        new RaftException.OutcomeUnknown("no result within a minute: " + lastFailure));
+                        new RaftException.OutcomeUnknown("the client gives up after a minute: " + lastFailure));
                 return;
             }
             cluster.leader()

@@ -299,8 +299,9 @@ public final class DriverCluster<M extends StateMachine, P> {
     }
 
     /**
-     * Runs until the injected faults have ended, heals the network, and runs until each running member of the leader's configuration has
-     * applied the leader's whole log. A member that has stopped is not awaited. Fails the run if that takes a simulated minute.
+     * Runs until the injected faults have ended, and heals the network. Then runs until the {@link #client} has no open request, and each
+     * running member of the leader's configuration has applied the leader's whole log. A member that has stopped is not awaited. Fails
+     * the run if that takes a simulated minute.
      */
     public void awaitCalm() {
         run(nemesis.remaining());
@@ -311,6 +312,7 @@ public final class DriverCluster<M extends StateMachine, P> {
     private boolean isCalm() {
         Status leader = leader().map(id -> require(id).process.status()).orElse(null);
         return leader != null
+                && client.isIdle()
                 && active().map(DriverProcess::status)
                         .filter(status -> leader.configuration().contains(status.self()))
                         .allMatch(status ->
@@ -355,7 +357,7 @@ public final class DriverCluster<M extends StateMachine, P> {
             return this;
         }
 
-        /** Turns the checks off, for a test that provokes a halt or a second cluster, or whose members have another storage. */
+        /** Turns the checks off, for a test that provokes a halt, a second cluster or an exception in a listener, or whose members have another storage. */
         public Builder<M, P> unchecked() {
             isChecked = false;
             return this;

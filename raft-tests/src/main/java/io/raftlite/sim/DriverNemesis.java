@@ -15,6 +15,9 @@ final class DriverNemesis {
     private static final long MAX_PAUSE_NANOS = 1_500_000_000;
     private static final double AIM_PROBABILITY = 0.5;
 
+    /** The majority may need the deaf member, and a test waits only a minute for a leader. */
+    private static final long MAX_DEAF_NANOS = 10_000_000_000L;
+
     private final DriverCluster<?, ?> cluster;
     private final DriverWorld world;
     private final Lots random;
@@ -107,8 +110,8 @@ final class DriverNemesis {
         if (moment == Moment.APPEND_SENT && deaf == null && random.happens(0.7)) {
             // A deposed leader waits for the outcome of its commands, so a shorter cut would fail none of them.
             deaf = id;
-            deafUntilNanos = world.events.now()
-                    + cluster.driver(id).config().requestTimeout().toNanos();
+            Duration timeout = cluster.driver(id).config().requestTimeout();
+            deafUntilNanos = world.events.now() + Math.min(timeout.toNanos(), MAX_DEAF_NANOS);
             cutLinksTo(id);
             return;
         }
@@ -141,6 +144,9 @@ final class DriverNemesis {
     }
 
     private void cutOneWay(String from, String to) {
+        if (from.equals(to)) {
+            return;
+        }
         world.record("the link from " + from + " to " + to + " is cut");
         cluster.network().cut(NodeId.of(from), NodeId.of(to));
     }

@@ -171,7 +171,9 @@ public final class DriverProcess<M extends StateMachine> {
 
     private static String describe(Throwable failure) {
         Throwable cause = failure.getCause();
-        return failure.getMessage() + (cause == null ? "" : ": " + describe(cause));
+        String own = String.valueOf(failure.getMessage());
+        String rest = cause == null ? "" : describe(cause);
+        return own.endsWith(rest) ? own : own + ": " + rest;
     }
 
     /** Passes what the member does to the checker and the network. */
@@ -237,7 +239,9 @@ public final class DriverProcess<M extends StateMachine> {
 
         @Override
         public void listenerFailed(Throwable failure) {
-            world.fail(new SimulationException("a listener of " + id() + " has failed: " + failure, failure));
+            if (failure instanceof AssertionError || !world.checker.isRetired()) {
+                world.fail(new SimulationException("a listener of " + id() + " has failed: " + failure, failure));
+            }
         }
 
         @Override

@@ -85,7 +85,8 @@ final class DriverWorld {
                 outline.add(
                         events.now(),
                         0,
-                        () -> server.id() + " commits index " + index + ": " + committed.describe(index));
+                        () -> server.id() + " commits index " + index + ": "
+                                + FieldDifference.show(committed.describe(index)));
             }
         }
     }

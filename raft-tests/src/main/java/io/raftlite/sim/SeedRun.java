@@ -20,6 +20,10 @@ final class SeedRun {
         CURRENT.set(this);
         try {
             test.accept(seed);
+            if (reporter != null) {
+                // A listener may have failed after the test last let time pass, as in a stop().
+                reporter.throwIfFailed();
+            }
         } catch (RuntimeException | AssertionError failure) {
             throw reporter != null
                     ? reporter.withReport(failure.toString(), failure)

@@ -91,6 +91,22 @@ class AimedFaultsTest {
         });
     }
 
+    @Test
+    void a_long_request_timeout_does_not_take_the_majority_away_for_as_long() {
+        DriverCluster.forSeeds(1, 3, seed -> {
+            var cluster = DriverCluster.of(2, seed, Journal::new, process -> process.builder()
+                    .config(config -> config.requestTimeout(Duration.ofMinutes(2)))
+                    .start(process.scheduler()));
+            cluster.injectFaults(Duration.ofMinutes(5));
+            for (long command = 0; command < COMMANDS; command++) {
+                var unused = cluster.driver(cluster.awaitLeader()).submit(CODECS, command);
+                cluster.run(PAUSE);
+            }
+
+            assertThat(cluster.awaitLeader()).isIn("A", "B");
+        });
+    }
+
     private static boolean hasCrashed(DriverCluster<?, ?> cluster, String id, ReplicaDriver member) {
         return !cluster.running().contains(id) || !cluster.driver(id).equals(member);
     }

@@ -54,6 +54,17 @@ class DriverClientTest {
     }
 
     @Test
+    void a_cluster_is_not_calm_while_a_request_is_open() {
+        cluster.awaitCalm();
+
+        var unused = cluster.client().submit(CODECS, 7L);
+        cluster.awaitCalm();
+
+        assertThat(cluster.running())
+                .allSatisfy(id -> assertThat(cluster.machine(id).commands).containsExactly(7L));
+    }
+
+    @Test
     void a_query_of_bytes_gets_its_result() {
         var echo = DriverCluster.of(3, 1, EchoMachine::new, DriverProcess::start);
         ByteBuffer query = ByteBuffer.wrap(new byte[] {1, 2});

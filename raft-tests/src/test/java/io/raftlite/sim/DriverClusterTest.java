@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftlite.ConfigurationChange;
 import io.raftlite.NodeId;
 import io.raftlite.driver.ReplicaDriver;
+import io.raftlite.typed.TypedMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,6 +206,33 @@ class DriverClusterTest {
                 .hasMessageFindingMatch("(?s)planted.*Heartbeat.*leads term 1.*commits index \\d+: 4711.*B crashes")
                 .hasMessageContaining("forSeeds(3, 3")
                 .hasCauseInstanceOf(AssertionError.class);
+    }
+
+    @Test
+    void a_report_shortens_a_large_command() {
+        class Texts extends TypedMachine<String, Integer, Integer> {
+            @Override
+            protected Integer apply(String text) {
+                return text.length();
+            }
+
+            @Override
+            protected Integer state() {
+                return 0;
+            }
+
+            @Override
+            protected void restore(Integer state) {}
+        }
+
+        assertThatThrownBy(() -> DriverCluster.forSeeds(1, 1, seed -> {
+                    var cluster = DriverCluster.of(3, seed, Texts::new, DriverProcess::start);
+                    int length = cluster.await(cluster.client().submit(new Texts(), "x".repeat(100_000)));
+                    assertThat(length).isZero();
+                }))
+                .hasMessageContaining("xxx…")
+                .message()
+                .hasSizeLessThan(30_000);
     }
 
     @Test

@@ -62,6 +62,34 @@ class DriverLeadershipTest {
     }
 
     @Test
+    void an_assertion_that_fails_in_a_listener_during_the_last_call_of_a_test_fails_its_seed() {
+        assertThatThrownBy(() -> DriverCluster.forSeeds(1, 1, seed -> {
+                    var own = Journal.founded(DriverCluster.builder(3, seed, Journal::new, DriverProcess::start));
+                    own.driver("A")
+                            .onLeaderChange(
+                                    leader -> assertThat(leader).as("planted").isNull());
+                    var unused = own.driver("A").stop();
+                }))
+                .hasMessageContainingAll("a listener of A", "planted");
+    }
+
+    @Test
+    void an_unchecked_cluster_lets_a_listener_throw_but_not_fail_an_assertion() {
+        var unchecked = Journal.founded(
+                DriverCluster.builder(3, 1, Journal::new, DriverProcess::start).unchecked());
+        unchecked.driver("A").onLeaderChange(leader -> {
+            throw new IllegalStateException("provoked");
+        });
+        unchecked.run(Duration.ofSeconds(1));
+
+        unchecked
+                .driver("A")
+                .onLeaderChange(leader -> assertThat(leader).as("planted").isNull());
+
+        assertThatThrownBy(() -> unchecked.run(Duration.ofSeconds(1))).hasMessageContaining("planted");
+    }
+
+    @Test
     void a_follower_refuses_a_transfer() {
         assertThatThrownBy(() -> cluster.await(cluster.driver(follower).transferLeadership(NodeId.NONE)))
                 .hasCauseInstanceOf(RaftException.NotLeader.class);
