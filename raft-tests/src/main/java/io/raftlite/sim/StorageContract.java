@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The requirements of {@link Storage}, as checks for any test framework. The storages of this project pass them: the
@@ -72,6 +73,9 @@ public final class StorageContract {
                 contract.check("what a process leaves is some first part of its writes", StorageContract::prefix),
                 contract.check("a record truncates and appends at once", StorageContract::truncation),
                 contract.check("configurations among the entries are found again", StorageContract::configurations),
+                contract.check("a truncated configuration is gone", StorageContract::truncatedConfiguration),
+                contract.check(
+                        "a snapshot ends the configurations it replaces", StorageContract::compactedConfiguration),
                 contract.check("a load gives what was written, as much as it asks for", StorageContract::loads),
                 contract.check("a load sees the writes that were given before it", StorageContract::loadsInOrder),
                 contract.check("a load of what is not there gives nothing", StorageContract::loadsNothing),
@@ -85,7 +89,8 @@ public final class StorageContract {
                         "a snapshot that cannot be written is reported, and the last one stays",
                         StorageContract::failedSave),
                 contract.check("an installed snapshot stays until it was opened", StorageContract::lateOpening),
-                contract.check("a snapshot that was never saved cannot be opened", StorageContract::unknownSnapshot));
+                contract.check("a snapshot that was never saved cannot be opened", StorageContract::unknownSnapshot),
+                contract.check("each restart finds what random writes and snapshots have left", StorageWorkload::run));
     }
 
     /** Checks one rule. */
@@ -133,7 +138,7 @@ public final class StorageContract {
 
     /** By the hint, a server knows after a restart that the id of its log is committed. */
     private static void commitHint(StorageFixture fixture) throws IOException {
-        fixture.persist(new HardState(1, NodeId.of("A")), 2, fixture.entries(1, 3, 1));
+        fixture.persist(new HardState(1, NodeId.of("A")), 2, 0, fixture.entries(1, 3, 1));
         fixture.awaitPersisted();
 
         fixture.restart();
@@ -180,17 +185,56 @@ public final class StorageContract {
     }
 
     private static void configurations(StorageFixture fixture) throws IOException {
-        Configuration later = TransportFixture.MEMBERS;
-        Entry change = Entry.of(new EntryId(2, 1), 0, Entry.Type.CONFIGURATION, later.encode());
+        Entry change = Entry.of(new EntryId(2, 1), 0, Entry.Type.CONFIGURATION, TransportFixture.MEMBERS.encode());
         fixture.persist(1, "A", 0, List.of(fixture.entry(1, 1, "x"), change, fixture.entry(3, 1, "y")));
+
+        requireConfigurationsAfterRestart(fixture, "configurations", change);
+    }
+
+    /** A server obeys its latest configuration, so one that comes back would give it another quorum than its leader has. */
+    private static void truncatedConfiguration(StorageFixture fixture) throws IOException {
+        List<Entry> changes = fixture.configurations(1, 5, 1);
+        fixture.persist(1, "A", 0, changes);
+        fixture.persist(2, "B", 5, List.of());
+        requireConfigurationsAfterRestart(
+                fixture,
+                "configurations after a truncation",
+                changes.subList(0, 4).toArray(Entry[]::new));
+
+        fixture.persist(3, "B", 3, fixture.entries(3, 5, 3));
+        requireConfigurationsAfterRestart(
+                fixture, "configurations after commands took their place", changes.get(0), changes.get(1));
+
+        Entry other = fixture.configuration(2, 4);
+        fixture.persist(4, "C", 2, List.of(other));
+        requireConfigurationsAfterRestart(fixture, "configurations after one was replaced", changes.get(0), other);
+    }
+
+    private static void compactedConfiguration(StorageFixture fixture) throws IOException {
+        List<Entry> changes = fixture.configurations(1, 5, 1);
+        fixture.persist(1, "A", 0, changes);
         fixture.awaitPersisted();
+        fixture.save(fixture.meta(3, 1), "the state at 3");
+        fixture.storage().compact(2);
+        fixture.persist(2, "A", 0, List.of());
+        requireConfigurationsAfterRestart(fixture, "configurations behind a snapshot", changes.get(3), changes.get(4));
 
+        fixture.save(fixture.meta(4, 2), "the state of another log at 4");
+        fixture.install(2, fixture.meta(4, 2), fixture.entries(5, 6, 2));
+        requireConfigurationsAfterRestart(fixture, "configurations behind an installed snapshot");
+    }
+
+    private static void requireConfigurationsAfterRestart(StorageFixture fixture, String what, Entry... expected)
+            throws IOException {
+        fixture.awaitPersisted();
         fixture.restart();
-
         fixture.requireEqual(
-                "configurations",
+                what,
                 fixture.state().configurations(),
-                List.of(new RecoveredState.ConfigurationAt(2, later)));
+                Stream.of(expected)
+                        .map(entry -> new RecoveredState.ConfigurationAt(
+                                entry.index(), Configuration.decode(entry.payload())))
+                        .toList());
     }
 
     private static void loads(StorageFixture fixture) {

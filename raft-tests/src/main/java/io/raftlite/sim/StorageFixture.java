@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** A storage under test, with the operations that the rules of {@link StorageContract} use. */
 final class StorageFixture implements AutoCloseable {
@@ -67,6 +68,7 @@ final class StorageFixture implements AutoCloseable {
     }
 
     private final StorageContract.Bench bench;
+    private final ModelLog written = new ModelLog();
     private StorageContract.Opened opened;
     private RecordingListener reports = new RecordingListener();
     private long sequence;
@@ -108,25 +110,45 @@ final class StorageFixture implements AutoCloseable {
         return entries;
     }
 
+    /** Returns an entry whose configuration no other index or term has. */
+    Entry configuration(long index, long term) {
+        Configuration members = Configuration.ofVoters(List.of(NodeId.of("A"), NodeId.of("N" + index + "-" + term)));
+        return Entry.of(new EntryId(index, term), index, Entry.Type.CONFIGURATION, members.encode());
+    }
+
+    List<Entry> configurations(long first, long last, long term) {
+        return LongStream.rangeClosed(first, last)
+                .mapToObj(index -> configuration(index, term))
+                .toList();
+    }
+
     /** Returns the header of a snapshot whose last entry is one of {@link #entries}. */
     SnapshotMeta meta(long index, long term) {
         return new SnapshotMeta(new EntryId(index, term), index, 1, TransportFixture.MEMBERS);
     }
 
     void persist(long term, String votedFor, long truncateFrom, List<Entry> entries) {
-        HardState hardState = new HardState(term, NodeId.of(votedFor));
-        storage().persist(new Ready.Persist(++sequence, hardState, 0, truncateFrom, entries));
+        persist(new HardState(term, NodeId.of(votedFor)), 0, truncateFrom, entries);
     }
 
-    void persist(HardState hardState, long commitHint, List<Entry> entries) {
-        storage().persist(new Ready.Persist(++sequence, hardState, commitHint, 0, entries));
+    void persist(HardState hardState, long commitHint, long truncateFrom, List<Entry> entries) {
+        persist(new Ready.Persist(++sequence, hardState, commitHint, truncateFrom, entries));
     }
 
     void install(long term, SnapshotMeta snapshot, List<Entry> entries) {
         HardState hardState = new HardState(term, NodeId.of("A"));
-        storage()
-                .persist(new Ready.Persist(
-                        ++sequence, hardState, snapshot.index(), Optional.of(snapshot), snapshot.index() + 1, entries));
+        persist(new Ready.Persist(
+                ++sequence, hardState, snapshot.index(), Optional.of(snapshot), snapshot.index() + 1, entries));
+    }
+
+    private void persist(Ready.Persist persist) {
+        written.change(persist);
+        storage().persist(persist);
+    }
+
+    /** Returns the log that all writes so far make, without any compaction. */
+    ModelLog written() {
+        return written;
     }
 
     /** Returns the sequence numbers that were reported as durable. */

@@ -34,6 +34,14 @@ final class EngineMutants {
                         "if (failures.isEmpty() && !groups.failure().isDone() && drop(",
                         "if (!groups.failure().isDone() && drop(",
                         "durability"),
+                new Mutant(
+                        "a restart brings a truncated configuration back",
+                        "node/storage/LogRecovery.java",
+                        "configurations.tailMap(body.truncateFrom(), true).clear();",
+                        "",
+                        "durability",
+                        Mutant.Finder.STORAGE_CONTRACT,
+                        ""),
                 inEngine(
                         "a group starts without its records in the shared log",
                         "node/storage/GroupsDirectory.java",

@@ -32,6 +32,8 @@ record Mutant(
         SCENARIO,
         /** Simulation with state machines that have a database. */
         DATABASE,
+        /** The contract of a storage, on the production log. */
+        STORAGE_CONTRACT,
         /** Simulation of the engine. */
         ENGINE,
         /** The simulation of groups that are created, moved and deleted. */

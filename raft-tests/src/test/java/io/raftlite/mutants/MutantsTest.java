@@ -144,6 +144,7 @@ class MutantsTest {
                     case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
+                    case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
                     case ENGINE -> List.of(() -> runEngine(mutant, new EngineSeedRunner(mutated), start));
                 };
         return ways.stream()
@@ -168,6 +169,13 @@ class MutantsTest {
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<Detection> checkStorage(
+            Mutant mutant, BiFunction<String, Long, String> search, long start) {
+        return Optional.of(search.apply(ViolationSearch.STORAGE_CONTRACT, 0L))
+                .filter(violation -> !violation.isEmpty())
+                .map(violation -> caught(mutant, violation, "storage contract", start));
     }
 
     private static Optional<Detection> runEngine(Mutant mutant, EngineSeedRunner search, long start) {

@@ -3,6 +3,8 @@ package io.raftlite.mutants;
 import io.raftlite.explore.Scopes;
 import io.raftlite.explore.bootstrap.BootstrapExploration;
 import io.raftlite.explore.bootstrap.BootstrapScopes;
+import io.raftlite.node.storage.SimulatedDataDirectory;
+import io.raftlite.sim.ContractCheck;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
 import io.raftlite.sim.SecondBootstrapScenario;
@@ -26,6 +28,7 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
     static final String SCOPE = "scope";
     static final String BOOTSTRAP_SCOPE = "bootstrap scope";
     static final String SCENARIO = "story";
+    static final String STORAGE_CONTRACT = "storage contract";
 
     @Override
     public String apply(String way, Long number) {
@@ -36,6 +39,10 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
             }
             if (way.equals(SCENARIO)) {
                 return scenario(number);
+            }
+            if (way.equals(STORAGE_CONTRACT)) {
+                SimulatedDataDirectory.contract().forEach(ContractCheck::run);
+                return "";
             }
             if (way.equals(BOOTSTRAP_SCOPE)) {
                 BootstrapExploration.check(BootstrapScopes.usual().get(number.intValue()));

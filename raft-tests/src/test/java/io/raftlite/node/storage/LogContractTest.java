@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
-import io.raftlite.sim.SimStorageBench;
 import io.raftlite.sim.StorageContract;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,13 +33,15 @@ class LogContractTest {
 
     @TestFactory
     Stream<DynamicTest> the_log_on_a_disk_that_forgets_keeps_the_contract() {
-        return SimStorageBench.checks(initial -> new SimulatedDataDirectory(NodeId.of("A"), initial)).stream()
-                .map(check -> dynamicTest(check.name(), check::run));
+        return SimulatedDataDirectory.contract().stream().map(check -> dynamicTest(check.name(), check::run));
     }
 
     /** A data directory as a node has it, its threads included. */
     private static final class FileBench implements StorageContract.Bench {
         private static final long TAIL_BYTES = 500;
+
+        /** Small, so that a compaction removes segments, and later ones reuse their files. */
+        private static final long SEGMENT_BYTES = 4_096;
 
         private final Path directory;
         private final Birth birth;
@@ -53,7 +54,7 @@ class LogContractTest {
 
         @Override
         public StorageContract.Opened open() throws IOException {
-            open = DataDirectory.open(directory, birth, "A", TAIL_BYTES);
+            open = DataDirectory.open(directory, birth, "A", TAIL_BYTES, SEGMENT_BYTES, null);
             return new StorageContract.Opened(open.log().recovered(), open.log());
         }
 

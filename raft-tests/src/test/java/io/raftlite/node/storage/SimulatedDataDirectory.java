@@ -8,8 +8,10 @@ import io.raftlite.Ready;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.replica.Storage;
+import io.raftlite.sim.ContractCheck;
 import io.raftlite.sim.Lots;
 import io.raftlite.sim.SimDisk;
+import io.raftlite.sim.SimStorageBench;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Sometimes the disk runs full, which must not be noticed outside. A process may end during its writes, or because
  * of a failed one, with or without the machine. Unneeded snapshots must be deleted.
  */
-final class SimulatedDataDirectory implements SimDisk {
+public final class SimulatedDataDirectory implements SimDisk {
     private static final int START_POSITION = 28;
 
     /**
@@ -77,6 +79,11 @@ final class SimulatedDataDirectory implements SimDisk {
         this.birth = new Birth("simulation", "simulation", self, initial);
         this.limits = limits;
         this.lots = lots;
+    }
+
+    /** Returns the checks of the contract of a storage for this directory. */
+    public static List<ContractCheck> contract() {
+        return SimStorageBench.checks(initial -> new SimulatedDataDirectory(NodeId.of("A"), initial));
     }
 
     /** Returns the factory for the directories of a run. */
