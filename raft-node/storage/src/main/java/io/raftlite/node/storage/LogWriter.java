@@ -566,7 +566,12 @@ final class LogWriter implements AutoCloseable {
         Segment segment = segmentsByPosition.floorEntry(position).getValue();
         long offset = segment.offset(position);
         ByteBuffer header = segment.file().read(offset, WalFormat.HEADER_BYTES);
-        ByteBuffer record = segment.file().read(offset, WalFormat.sizeBytes(header, 0));
+        int sizeBytes = WalFormat.sizeBytes(header, 0);
+        // No checksum has covered the length yet. A damaged one must not fill the heap, or look like a failure of the
+        // disk.
+        ByteBuffer record = sizeBytes > 0 && segment.fits(position, sizeBytes)
+                ? segment.file().read(offset, sizeBytes)
+                : header;
         if (!WalFormat.isRecord(record, 0, position)) {
             throw new DamagedDataException(segment.fileName() + " is corrupt at offset " + offset
                     + ": a record was damaged after it was written; check the disk");

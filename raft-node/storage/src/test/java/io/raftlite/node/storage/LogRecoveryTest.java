@@ -80,6 +80,22 @@ class LogRecoveryTest {
     }
 
     @Test
+    void a_load_reports_each_flipped_bit_in_the_length_of_a_record_as_damage() throws IOException {
+        writeRecords(3, true);
+        LogWriter writer = recover().writer();
+        byte[] bytes = disk.contents(FIRST);
+
+        for (int bit = 0; bit < Integer.SIZE; bit++) {
+            bytes[SegmentHeader.BYTES + bit / 8] ^= (byte) (1 << (bit % 8));
+            assertThatThrownBy(() -> writer.load(1, Long.MAX_VALUE))
+                    .as("bit %d", bit)
+                    .isInstanceOf(DamagedDataException.class)
+                    .hasMessageContaining(FIRST + " is corrupt at offset " + SegmentHeader.BYTES);
+            bytes[SegmentHeader.BYTES + bit / 8] ^= (byte) (1 << (bit % 8));
+        }
+    }
+
+    @Test
     void a_damaged_record_of_a_batch_that_was_never_synced_is_cut_with_all_behind_it() throws IOException {
         writeRecords(3, false);
         int second = 64 + (int) WalFormat.sizeBytes(record(1));
