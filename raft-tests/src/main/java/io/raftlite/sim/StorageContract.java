@@ -90,7 +90,9 @@ public final class StorageContract {
                         StorageContract::failedSave),
                 contract.check("an installed snapshot stays until it was opened", StorageContract::lateOpening),
                 contract.check("a snapshot that was never saved cannot be opened", StorageContract::unknownSnapshot),
-                contract.check("each restart finds what random writes and snapshots have left", StorageWorkload::run));
+                contract.check(
+                        "each restart finds what random writes and snapshots have left",
+                        fixture -> StorageWorkload.run(fixture, 1, 30, 6)));
     }
 
     /** Checks one rule. */

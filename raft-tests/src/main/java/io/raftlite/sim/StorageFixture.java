@@ -166,9 +166,14 @@ final class StorageFixture implements AutoCloseable {
         SafetyChecker.require(condition.getAsBoolean(), "waited in vain until " + what);
     }
 
+    /** Returns the id of the load, and does not wait for it. */
+    long beginLoad(long from, long maxBytes) {
+        storage().load(new Ready.Load(++loads, from, maxBytes));
+        return loads;
+    }
+
     List<Entry> load(long from, long maxBytes) {
-        long id = ++loads;
-        storage().load(new Ready.Load(id, from, maxBytes));
+        long id = beginLoad(from, maxBytes);
         await("a load is answered", () -> reports.loaded.stream().anyMatch(one -> one.id == id));
         return reports.loaded.stream()
                 .filter(one -> one.id == id)

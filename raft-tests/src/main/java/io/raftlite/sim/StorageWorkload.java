@@ -11,36 +11,38 @@ import java.util.List;
 
 /**
  * Gives a storage what a follower of changing leaders would, and compares each restart with a {@link ModelLog}. It reaches the
- * combinations that no rule of {@link StorageContract} names. The seed is fixed, so each storage gets the same steps.
+ * combinations that no rule of {@link StorageContract} names.
  */
 final class StorageWorkload {
-    private static final int RESTARTS = 30;
+    private static final int REPORTED_STEPS = 8;
     private static final List<String> VOTES = List.of("A", "B", "C");
 
     private final StorageFixture fixture;
     private final ModelLog log;
-    private final Lots random = new Lots(1, "storage");
+    private final Lots random;
     private final List<String> steps = new ArrayList<>();
     private HardState hardState = new HardState(1, NodeId.NONE);
     private SnapshotMeta snapshot;
 
-    private StorageWorkload(StorageFixture fixture) {
+    private StorageWorkload(StorageFixture fixture, long seed) {
+        this.random = new Lots(seed, "storage");
         this.fixture = fixture;
         this.log = fixture.written();
         this.snapshot = fixture.state().base();
     }
 
-    static void run(StorageFixture fixture) throws IOException {
-        StorageWorkload workload = new StorageWorkload(fixture);
-        for (int i = 0; i < RESTARTS; i++) {
-            workload.runProcess();
+    /** @param maxSteps the most writes and snapshots between two restarts */
+    static void run(StorageFixture fixture, long seed, int restarts, int maxSteps) throws IOException {
+        StorageWorkload workload = new StorageWorkload(fixture, seed);
+        for (int i = 0; i < restarts; i++) {
+            workload.runProcess(maxSteps);
         }
     }
 
-    private void runProcess() throws IOException {
+    private void runProcess(int maxSteps) throws IOException {
         steps.clear();
         append(0, random.between(1, 4));
-        for (long left = random.between(0, 5); left > 0; left--) {
+        for (long left = random.between(0, maxSteps - 1L); left > 0; left--) {
             switch ((int) random.between(0, 9)) {
                 case 0, 1, 2 -> truncate();
                 case 3 -> vote();
@@ -48,9 +50,13 @@ final class StorageWorkload {
                 case 6 -> install();
                 default -> append(0, random.between(1, 6));
             }
+            // A load may make a storage write what it has held back, so most steps have none.
+            if (random.happens(0.15)) {
+                fixture.awaitPersisted();
+                requireEntries();
+            }
         }
         fixture.awaitPersisted();
-        requireEntries();
         steps.add("a restart");
         fixture.restart();
         requireState();
@@ -97,11 +103,18 @@ final class StorageWorkload {
         }
         fixture.awaitPersisted();
         long before = snapshot.index();
-        long index = random.between(before + 1, log.lastIndex());
-        long compacted = random.between(before, index);
+        long index = random.happens(0.5) ? log.lastIndex() : random.between(before + 1, log.lastIndex());
+        long compacted = random.happens(0.7) ? index : random.between(before, index);
         steps.add("a snapshot at " + index + " with a compaction to " + compacted);
         snapshot = fixture.meta(index, log.term(index));
         fixture.save(snapshot, content());
+        // The compaction finds other work in flight: new entries, and a load for a slow peer.
+        for (long left = random.between(0, 3); left > 0; left--) {
+            append(0, random.between(1, 6));
+        }
+        if (random.happens(0.5)) {
+            var unused = fixture.beginLoad(before + 1, Long.MAX_VALUE);
+        }
         fixture.storage().compact(compacted);
     }
 
@@ -147,6 +160,10 @@ final class StorageWorkload {
     }
 
     private void require(String what, Object is, Object must) {
-        fixture.requireEqual(what + " after " + String.join(", ", steps), is, must);
+        fixture.requireEqual(
+                what + " after "
+                        + String.join(", ", steps.subList(Math.max(0, steps.size() - REPORTED_STEPS), steps.size())),
+                is,
+                must);
     }
 }

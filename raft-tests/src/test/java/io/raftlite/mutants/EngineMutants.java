@@ -28,6 +28,14 @@ final class EngineMutants {
                         "&& drop(upTo)",
                         "&& drop(durable)",
                         "durability"),
+                new Mutant(
+                        "a group reuses a segment under a checkpoint",
+                        "node/storage/LogWriter.java",
+                        "spares.delete(oldest);",
+                        "spares.reuse(oldest);",
+                        "durability",
+                        Mutant.Finder.DISK_RACES,
+                        ""),
                 inEngine(
                         "a checkpoint that has failed drops its records",
                         "node/storage/SharedLog.java",

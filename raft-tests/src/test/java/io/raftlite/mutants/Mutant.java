@@ -34,6 +34,8 @@ record Mutant(
         DATABASE,
         /** The contract of a storage, on the production log. */
         STORAGE_CONTRACT,
+        /** Simulation of the threads of one log. */
+        DISK_RACES,
         /** Simulation of the engine. */
         ENGINE,
         /** The simulation of groups that are created, moved and deleted. */

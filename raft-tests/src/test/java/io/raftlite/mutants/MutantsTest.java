@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftlite.explore.Scopes;
 import io.raftlite.explore.bootstrap.BootstrapScope;
 import io.raftlite.explore.bootstrap.BootstrapScopes;
+import io.raftlite.sim.DiskRaceSeedRunner;
 import io.raftlite.sim.EngineSeedRunner;
 import io.raftlite.sim.LifecycleSeedRunner;
 import io.raftlite.sim.explore.Scope;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -145,7 +147,11 @@ class MutantsTest {
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));
                     case STORAGE_CONTRACT -> List.of(() -> checkStorage(mutant, search, start));
-                    case ENGINE -> List.of(() -> runEngine(mutant, new EngineSeedRunner(mutated), start));
+                    case ENGINE ->
+                        List.of(() -> runSeeds(mutant, "engine", new EngineSeedRunner(mutated)::violation, start));
+                    case DISK_RACES ->
+                        List.of(() ->
+                                runSeeds(mutant, "disk races", new DiskRaceSeedRunner(mutated)::violation, start));
                 };
         return ways.stream()
                 .flatMap(way -> way.get().stream())
@@ -178,11 +184,11 @@ class MutantsTest {
                 .map(violation -> caught(mutant, violation, "storage contract", start));
     }
 
-    private static Optional<Detection> runEngine(Mutant mutant, EngineSeedRunner search, long start) {
+    private static Optional<Detection> runSeeds(Mutant mutant, String name, LongFunction<String> search, long start) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            String violation = search.violation(seed);
+            String violation = search.apply(seed);
             if (!violation.isEmpty()) {
-                return Optional.of(caught(mutant, violation, "engine, seed " + seed, start));
+                return Optional.of(caught(mutant, violation, name + ", seed " + seed, start));
             }
         }
         return Optional.empty();

@@ -232,6 +232,11 @@ final class SimJvm {
         return pool == null || (pool.tasks.isEmpty() && pool.running == 0);
     }
 
+    /** Returns the name that the thread of the current task would have; empty if no executor runs it. */
+    String threadName() {
+        return runningPool == null ? "" : runningPool.executor.name();
+    }
+
     /** Returns whether the current task is a checkpoint for which no other task of this process waits. */
     boolean isFreeCheckpoint() {
         return waits == 0 && runningPool != null && runningPool.isCheckpoint;

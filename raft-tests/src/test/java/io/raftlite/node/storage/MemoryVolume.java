@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -26,6 +27,9 @@ public final class MemoryVolume {
     /** The sizes of a node's logs, and the longest time between two checkpoints. */
     public record Sizes(long sharedSegmentBytes, long segmentBytes, long checkpointBytes, Duration pause) {}
 
+    /** @param opens how many files had been opened by then */
+    private record Beginning(OpenFile writer, long opens) {}
+
     private static final Path ROOT = Path.of("/");
     public static final Path DATA = ROOT.resolve("data");
     private static final long NEVER = Long.MAX_VALUE;
@@ -35,12 +39,19 @@ public final class MemoryVolume {
     /** The directories that were looked up since one has last moved or vanished. */
     private final Map<Path, MemoryDisk> found = new HashMap<>();
 
+    /** For each file, the last write of its first byte. */
+    private final Map<Object, Beginning> beginnings = new HashMap<>();
+
     private final Random random;
     private final Consumer<Path> syncing;
+    private Consumer<Path> accessing = file -> {};
     private Runnable crash = () -> {};
 
     /** The number of the process that may use this disk; the open files of earlier ones fail. */
     private long process;
+
+    private long opens;
+    private Optional<Path> staleWrite = Optional.empty();
 
     private long changesToCrash = NEVER;
     private long changesToFull = NEVER;
@@ -82,6 +93,11 @@ public final class MemoryVolume {
     /** Returns whether a file belongs to a group, and not to the shared log. */
     public static boolean isOfGroup(Path file) {
         return !file.startsWith(DATA.resolve(SharedLog.NAME));
+    }
+
+    /** Sets what is called before each open and each write, and may let other threads run. */
+    public void beforeAccess(Consumer<Path> listener) {
+        accessing = listener;
     }
 
     /** Runs {@code end} instead of the change after the next {@code changes}; it must call {@link #endProcess}. */
@@ -156,9 +172,18 @@ public final class MemoryVolume {
         return hasFailedSync;
     }
 
+    /**
+     * Returns the path by which a file was opened, if another thread has then begun that file anew, and the first one has still written
+     * to it. Most such writes are overwritten before anybody reads them, so their damage is much rarer than the fault.
+     */
+    public Optional<Path> staleWrite() {
+        return staleWrite;
+    }
+
     /** Closes the files of the process. What it has written stays in the cache, until a {@link #losePower}. */
     public void endProcess() {
         process++;
+        beginnings.clear();
         changesToCrash = NEVER;
         wasShort = false;
         hasFailed = false;
@@ -305,6 +330,7 @@ public final class MemoryVolume {
 
     /** Opens a file or a directory. */
     public FileChannel open(Path path, boolean creates, boolean truncates) throws IOException {
+        accessing.accept(path);
         requireDescriptor(path);
         if (isDirectory(path)) {
             return new MemoryChannel(new OpenFile(path, directory(path), null));
@@ -385,13 +411,16 @@ public final class MemoryVolume {
 
     private final class OpenFile implements Disk.File {
         private final long owner = process;
+        private final long number = ++opens;
         private final Path path;
+        private final Object key;
         private final MemoryDisk directory;
         private final Disk.File file;
 
         /** @param file null if the directory itself is open */
         private OpenFile(Path path, MemoryDisk directory, Disk.File file) {
             this.path = path;
+            this.key = file == null ? directory : directory.key(name(path));
             this.directory = directory;
             this.file = file;
         }
@@ -415,12 +444,25 @@ public final class MemoryVolume {
         @Override
         public void write(long position, ByteBuffer from) throws IOException {
             requireOwner();
+            accessing.accept(path);
+            requireOwner();
             change();
+            noteWrite(position);
             if (writesToFailure-- == 0) {
                 file.write(position, from.slice(from.position(), random.nextInt(from.remaining() + 1)));
                 throw broken();
             }
             file.write(position, from);
+        }
+
+        private void noteWrite(long position) {
+            Beginning last = beginnings.get(key);
+            if (last != null && last.writer != this && last.opens >= number) {
+                staleWrite = Optional.of(path);
+            }
+            if (position == 0) {
+                beginnings.put(key, new Beginning(this, opens));
+            }
         }
 
         @Override
