@@ -137,6 +137,12 @@ final class LifecycleMutants {
                         "if (true || readIndex >= next.deleteIndex\n",
                         "a deleted group stays deleted"),
                 of(
+                        "the catalog takes a stale report",
+                        CATALOG + "Catalog.java",
+                        " || group.members().isAfter(members)",
+                        "",
+                        "an old command changes nothing"),
+                of(
                         "a removed member keeps its data",
                         CATALOG + "Catalog.java",
                         "if (!members.has(node)) {",

@@ -103,6 +103,7 @@ final class CatalogChecker {
         log.lostIndex = log.latest.index();
         log.states.tailMap(keptIndex, false).clear();
         log.latest = log.states.lastEntry().getValue();
+        checker.oldCommands().rewind(keptIndex);
         log.deleteIndexes.values().removeIf(index -> index > log.latest.index());
         for (GroupHistory group : checker.groups()) {
             if (group.isRunTime && group.createdIndex > log.latest.index()) {
@@ -144,6 +145,9 @@ final class CatalogChecker {
         }
         Catalog.State before = log.latest;
         log.latest = state;
+        if (checker.oldCommands().isOfCluster(copy)) {
+            checker.oldCommands().check(state);
+        }
         boolean isReplayed = before.index() < log.lostIndex;
         for (GroupEntry old : before.groups().values()) {
             if (state.group(old.name()).filter(now -> now.id().equals(old.id())).isEmpty()) {

@@ -39,6 +39,7 @@ final class LifecycleChecker {
     private final RecoveryChecker recoveries;
     private final FoundingChecker founders;
     private final OldCopyChecker oldCopies;
+    private final OldCommandChecker oldCommands;
     private final VoterChecker voters = new VoterChecker(this);
     private final Map<String, GroupHistory> groups = new LinkedHashMap<>();
 
@@ -64,6 +65,7 @@ final class LifecycleChecker {
         this.recoveries = new RecoveryChecker(run, this);
         this.founders = new FoundingChecker(run, this);
         this.oldCopies = new OldCopyChecker(run, this);
+        this.oldCommands = new OldCommandChecker(run, this);
     }
 
     RecoveryChecker recoveries() {
@@ -76,6 +78,10 @@ final class LifecycleChecker {
 
     OldCopyChecker oldCopies() {
         return oldCopies;
+    }
+
+    OldCommandChecker oldCommands() {
+        return oldCommands;
     }
 
     VoterChecker voters() {
@@ -93,6 +99,7 @@ final class LifecycleChecker {
         groups.put(root.id, root);
         everRemoved.clear();
         recoveries.forget();
+        oldCommands.rewind(-1);
     }
 
     CatalogChecker catalogs() {

@@ -154,6 +154,20 @@ final class LifecycleClient {
                 .isOk();
     }
 
+    /** Makes one attempt of a change of members. */
+    boolean members(GroupHistory group, String body) {
+        List<NodeId> voters = group.committed.voters();
+        Request request = new Request("POST", prefix(group) + "/api/v1/members", body, "", null);
+        return !voters.isEmpty() && attempt(request, random.oneOf(voters)).isOk();
+    }
+
+    /** Asks a node once to move a copy to the trash, by the route for {@code damaged} ones or {@code leftovers}. Returns whether it has. */
+    boolean giveUp(String route, GroupCopy copy) {
+        SimHttp.Reply reply =
+                attempt(new Request("DELETE", "/api/v1/" + route + "/" + copy.group.name, "", "", null), copy.id());
+        return reply.isOk() && reply.json().get("deleted").getAsBoolean();
+    }
+
     /** Returns what the paths of a group's routes begin with. */
     static String prefix(GroupHistory group) {
         return group.name.equals(LifecycleProgram.PLAIN) ? "" : "/groups/" + group.name;
@@ -208,6 +222,10 @@ final class LifecycleClient {
                             Endpoint.groupName(node),
                             json.get("change").getAsString(),
                             NodeId.of(json.get("id").getAsString()));
+            if (json.has("index")) {
+                run.lateSenders()
+                        .requested(Endpoint.groupName(node), json.get("index").getAsLong(), body);
+            }
         }
         Target target = !isOfGroup
                 ? null

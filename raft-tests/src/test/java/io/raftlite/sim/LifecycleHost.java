@@ -7,6 +7,7 @@ import io.raftlite.RaftException;
 import io.raftlite.http.Links;
 import io.raftlite.http.SimulatedLinks;
 import io.raftlite.node.NodeException;
+import io.raftlite.node.catalog.CatalogCommand;
 import io.raftlite.node.storage.DamagedDataException;
 import io.raftlite.node.storage.MemoryVolume;
 import io.undertow.server.HttpHandler;
@@ -47,6 +48,9 @@ final class LifecycleHost implements SimMachine {
 
     /** The copies that it has given up on this disk. */
     private final List<GroupCopy> trash = new ArrayList<>();
+
+    /** The commands of the catalog whose results have come in the current event. */
+    private final List<CatalogCommand> acknowledged = new ArrayList<>();
 
     private MemoryVolume volume;
     private SimJvm jvm;
@@ -134,6 +138,7 @@ final class LifecycleHost implements SimMachine {
         program = started;
         isOff = false;
         startedNanos = now();
+        volume.beforeAccess(this::accessing);
         volume.shortages(run.hasFaults() ? run.settings().shortages() : 0);
         run.count(
                 LifecycleSituation.REMOVED_NODE_STARTED,
@@ -297,6 +302,7 @@ final class LifecycleHost implements SimMachine {
         afterEvent();
         note(() -> losesPower ? "loses its power" : "ends");
         jvm = null;
+        acknowledged.clear();
         program = null;
         links = null;
         handler = null;
@@ -651,6 +657,13 @@ final class LifecycleHost implements SimMachine {
         }
     }
 
+    /** Sometimes lets other threads run before an open or a write, a few of these times for long enough to replace the file. */
+    private void accessing(Path file) {
+        if (run.hasFaults() && run.settings().hasDiskSwitches() && random.happens(0.03)) {
+            SimJvm.current().sleep(random.happens(0.2) ? random.between(0, SECOND) : diskNanos());
+        }
+    }
+
     void pause(long nanos) {
         pausedUntilNanos = Math.max(pausedUntilNanos, now() + nanos);
         run.reachability().disturb(id, nanos);
@@ -715,6 +728,17 @@ final class LifecycleHost implements SimMachine {
             retireAfterRestoredFounder();
         } else {
             program.observe();
+            // Only now has the checker seen the state with these commands, which a leader may have reached in this
+            // event.
+            acknowledged.forEach(command -> run.checker().oldCommands().acknowledged(this, command));
+            acknowledged.clear();
+        }
+    }
+
+    /** Records that the catalog has applied a command of a process. */
+    void acknowledged(SimJvm sender, CatalogCommand command) {
+        if (!sender.hasEnded()) {
+            acknowledged.add(command);
         }
     }
 

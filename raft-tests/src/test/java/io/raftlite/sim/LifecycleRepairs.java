@@ -160,6 +160,7 @@ final class LifecycleRepairs {
             copies.stream().filter(checker.oldCopies()::hasProof).forEach(workload::readStale);
         }
         if (isActive) {
+            run.lateSenders().misbehave();
             run.eventQueue().in(random.between(0, 3 * SECOND), this::keepWriting);
         }
     }

@@ -55,6 +55,7 @@ final class LifecycleRun implements SimWorld {
     private final LifecycleRepairs repairs;
     private final LifecycleRollbacks rollbacks;
     private final LifecycleReleases releases;
+    private final LateSenders lateSenders;
     private final OperatorMachine operatorMachine;
     private final Lots random;
     private final Lots stalls;
@@ -79,6 +80,7 @@ final class LifecycleRun implements SimWorld {
         this.placement = new LifecyclePlacement(this, new Lots(seed, "planner"));
         this.rollbacks = new LifecycleRollbacks(this, workload, new Lots(seed, "rollbacks"));
         this.repairs = new LifecycleRepairs(this, workload, new Lots(seed, "repairs"));
+        this.lateSenders = new LateSenders(this, new Lots(seed, "late"));
         for (String id : LifecycleSettings.IDS) {
             hosts.put(NodeId.of(id), new LifecycleHost(NodeId.of(id), this, new Lots(seed, "host " + id)));
         }
@@ -126,6 +128,7 @@ final class LifecycleRun implements SimWorld {
         releases.start();
         placement.start();
         repairs.start();
+        lateSenders.start();
     }
 
     /** @param lateNanos the longest delay of a late node */
@@ -383,6 +386,10 @@ final class LifecycleRun implements SimWorld {
 
     LifecycleRepairs repairs() {
         return repairs;
+    }
+
+    LateSenders lateSenders() {
+        return lateSenders;
     }
 
     LifecycleRollbacks rollbacks() {

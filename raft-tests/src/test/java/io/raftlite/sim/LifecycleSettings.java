@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  * @param oldClients the probability that an operation names no group id, as those of release 1.2
  * @param isReckless whether disks are also wiped if the cluster then has no majority
  * @param shortages the probability that a single operation of a disk finds no space or no file descriptor
+ * @param hasDiskSwitches whether other threads may also run before a file is opened or written
+ * @param hasLateSenders whether {@link LateSenders} repeat old commands and requests
  */
 record LifecycleSettings(
         int founders,
@@ -62,6 +64,8 @@ record LifecycleSettings(
         SimWorld.Connections connections,
         long maxThreadNanos,
         double shortages,
+        boolean hasDiskSwitches,
+        boolean hasLateSenders,
         DisasterSettings disasters,
         PlacementSettings placement) {
     /** The founders come first. There are few ids, so that they are used again. */
@@ -133,6 +137,8 @@ record LifecycleSettings(
                         random.oneOf(List.of(0.0, 0.0, 0.0, 0.002))),
                 random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)),
+                new Lots(seed, "switches").happens(0.15),
+                new Lots(seed, "late senders").happens(0.25),
                 DisasterSettings.of(seed),
                 PlacementSettings.of(seed, isPlain));
     }

@@ -2,6 +2,8 @@ package io.raftlite.sim;
 
 import io.raftlite.http.Links;
 import io.raftlite.http.Security;
+import io.raftlite.node.catalog.CatalogCommand;
+import io.raftlite.node.catalog.CatalogGroup;
 import io.raftlite.node.engine.HeapMonitor;
 import io.raftlite.node.http.HttpServer;
 import io.raftlite.node.storage.Birth;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import okhttp3.Call;
 import okhttp3.Response;
@@ -49,6 +52,19 @@ public final class SimWiring {
             return host.http().execute(host, request);
         }
         throw new ConnectException("the simulation has no HTTP");
+    }
+
+    /** Shows the checker each command that a node has got applied by the catalog. */
+    public static CompletableFuture<String> submit(CatalogGroup catalog, CatalogCommand command) {
+        LifecycleHost sender = host();
+        SimJvm own = SimJvm.current();
+        CompletableFuture<String> result = catalog.submit(command);
+        var unused = result.thenAccept(refusal -> {
+            if (refusal.isEmpty()) {
+                sender.acknowledged(own, command);
+            }
+        });
+        return result;
     }
 
     public static GroupsDirectory open(Path data, String name, long heapBytes) throws StorageException {
