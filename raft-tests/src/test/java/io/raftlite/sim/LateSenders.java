@@ -48,6 +48,15 @@ final class LateSenders {
         run.eventQueue().in(0, random.oneOf(steps));
     }
 
+    /** Begins the repair of a node with its second step, if this run has such senders. A random moment seldom comes before the bar. Blocks. */
+    void skipBar(LifecycleHost victim) {
+        for (GroupCopy copy : List.copyOf(victim.copies())) {
+            if (run.settings().hasLateSenders() && copy.group.isRunTime && isVoter(copy)) {
+                takeCopy("damaged", copy);
+            }
+        }
+    }
+
     /** Records a change of members that names the index of its configuration. */
     void requested(String name, long index, String body) {
         run.operator().liveGroups().stream()
@@ -112,10 +121,11 @@ final class LateSenders {
         if (voters.isEmpty() || run.settings().isPlain()) {
             return;
         }
-        List<GroupCopy> damaged =
-                voters.stream().filter(copy -> copy.host.isDamaged()).toList();
-        GroupCopy copy = random.oneOf(damaged.isEmpty() ? voters : damaged);
-        boolean isTaken = client.giveUp(random.oneOf(List.of("damaged", "leftovers")), copy);
+        takeCopy(random.oneOf(List.of("damaged", "leftovers")), random.oneOf(voters));
+    }
+
+    private void takeCopy(String route, GroupCopy copy) {
+        boolean isTaken = client.giveUp(route, copy);
         run.count(LifecycleSituation.STEP_OUT_OF_ORDER, true);
         checker.require(!isTaken || !isVoter(copy), copy.group, "a voter gives up its copy on request", copy);
     }

@@ -307,6 +307,7 @@ final class LifecycleRepairs {
             moveAside(host, isWhole ? MemoryVolume.DATA : Path.of(refused.group(refused.group(1) == null ? 2 : 1)));
             return;
         }
+        run.lateSenders().skipBar(host);
         RaftClientException failure = repair(host.id(), () -> mayBeInterrupted && random.happens(0.3));
         if (failure != null && failure.code().equals("restart-needed")) {
             moveAside(host, directoryIn(failure.hint()));

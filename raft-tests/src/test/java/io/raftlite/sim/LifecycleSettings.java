@@ -137,8 +137,8 @@ record LifecycleSettings(
                         random.oneOf(List.of(0.0, 0.0, 0.0, 0.002))),
                 random.oneOf(List.of(20_000L, 200_000L, 2_000_000L)),
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)),
-                new Lots(seed, "switches").happens(0.15),
-                new Lots(seed, "late senders").happens(0.25),
+                new Lots(seed, "some file switches").happens(0.15),
+                new Lots(seed, "some replayed request").happens(0.25),
                 DisasterSettings.of(seed),
                 PlacementSettings.of(seed, isPlain));
     }
