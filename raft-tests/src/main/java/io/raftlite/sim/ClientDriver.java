@@ -259,7 +259,7 @@ final class ClientDriver {
     }
 
     private SimServer any() {
-        return random.oneOf(world.serversForClients());
+        return random.oneOf(world.servers());
     }
 
     private SimServer anyOrChosen() {

@@ -30,12 +30,6 @@ final class EventQueue {
         return executed;
     }
 
-    /** Returns the time of the next event; {@link Long#MAX_VALUE} if there is none. */
-    long nextNanos() {
-        Event next = events.peek();
-        return next == null ? Long.MAX_VALUE : next.atNanos;
-    }
-
     /** Sets the maximum number of events; {@link #step} fails after it. */
     void limit(long count) {
         maxEvents = count;

@@ -2,8 +2,6 @@ package io.raftlite.sim;
 
 import io.raftlite.RaftConfig;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Function;
 
 /** Injects the faults of a {@link RunPlan} at their times, and ends them all when the fault phase is over. */
 final class Nemesis {
@@ -18,11 +16,6 @@ final class Nemesis {
 
     /** @param leases whether reads rely on clocks */
     Nemesis(Simulation world, RunPlan plan, boolean leases) {
-        this(world, plan, leases, step -> world.leader());
-    }
-
-    /** @param leader returns the server that a fault hits if it aims at the leader */
-    Nemesis(Simulation world, RunPlan plan, boolean leases, Function<RunPlan.Step, Optional<SimServer>> leader) {
         this.world = world;
         if (world.machines().isDurable()) {
             Lots random = new Lots(plan.seed(), "databases");
@@ -32,8 +25,8 @@ final class Nemesis {
         }
         for (RunPlan.Step step : plan.steps()) {
             Lots random = new Lots(plan.seed(), "strike " + step.number());
-            FaultContext fault = new FaultContext(
-                    world, random, plan.durationPercent(), leases, () -> over, () -> leader.apply(step));
+            FaultContext fault =
+                    new FaultContext(world, random, plan.durationPercent(), leases, () -> over, world::leader);
             fault.in(step.at().toNanos(), () -> {
                 world.observers().publish(one -> one.onFault("strike " + step.number() + ": " + step.kind()));
                 step.kind().inject(fault);

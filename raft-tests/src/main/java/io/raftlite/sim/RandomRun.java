@@ -234,19 +234,18 @@ public final class RandomRun {
     }
 
     /** Starts all servers, with clocks that differ. */
-    static void start(Simulation world, Lots random) {
+    private static void start(Simulation world, Lots random) {
         for (SimServer server : world.servers()) {
             server.clock().jump(random.between(0, MAX_SKEW_NANOS));
             server.start();
         }
     }
 
-    /** Ends the faults, waits until the cluster acknowledges a write again, and stops the clients. */
-    static void recover(Simulation world, Nemesis nemesis, RegisterWorkload clients) {
-        recover(world, nemesis, clients, () -> {});
-    }
-
-    /** @param lastPhase runs before the clients stop */
+    /**
+     * Ends the faults, waits until the cluster acknowledges a write again, and stops the clients.
+     *
+     * @param lastPhase runs before the clients stop
+     */
     private static void recover(Simulation world, Nemesis nemesis, RegisterWorkload clients, Runnable lastPhase) {
         clients.slowDown();
         nemesis.end();

@@ -4,6 +4,7 @@ import io.raftlite.NodeId;
 import io.raftlite.RaftConfig;
 import io.raftlite.Status;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -19,7 +20,7 @@ final class SimFailureDetector {
      * How long a quiescent server may follow a leader that is gone: as long as a cluster may take to recover from all
      * faults.
      */
-    private static final Duration MAX_TIME_WITHOUT_LEADER = Duration.ofSeconds(8);
+    static final Duration MAX_TIME_WITHOUT_LEADER = Duration.ofSeconds(8);
 
     private record Direction(NodeId from, NodeId to) {}
 
@@ -88,18 +89,24 @@ final class SimFailureDetector {
     }
 
     private void requireLeader(SimServer server) {
-        Status status = server.status();
-        SimServer leader = servers.get(status.leader());
-        boolean isMisled = server.isRunning()
-                && status.asleep()
-                && (leader == null || !leader.isLeader() || leader.status().term() != status.term());
-        if (!isMisled) {
+        if (!isMisled(servers.values(), server)) {
             misledSince.remove(server.id());
             return;
         }
         long since = misledSince.computeIfAbsent(server.id(), id -> world.now());
         SafetyChecker.require(
                 world.now() - since <= MAX_TIME_WITHOUT_LEADER.toNanos(),
-                () -> server.id() + " sleeps, and its leader " + status.leader() + " is gone");
+                () -> server.id() + " sleeps, and its leader " + server.status().leader() + " is gone");
+    }
+
+    /** Returns whether a server is quiescent under a leader that no longer leads in that term. */
+    static boolean isMisled(Collection<SimServer> servers, SimServer server) {
+        Status status = server.status();
+        return server.isRunning()
+                && status.asleep()
+                && servers.stream()
+                        .noneMatch(leader -> leader.id().equals(status.leader())
+                                && leader.isLeader()
+                                && leader.status().term() == status.term());
     }
 }

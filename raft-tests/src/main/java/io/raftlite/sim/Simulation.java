@@ -293,10 +293,16 @@ public final class Simulation {
             return this;
         }
 
-        /** Makes only these servers members; the others run, and no client calls them. */
+        /** Makes only these servers members; the others run too. */
         Builder members(List<NodeId> members) {
             this.initial = Configuration.ofVoters(members);
             return this;
+        }
+
+        /** Leaves out all servers but these. */
+        Builder only(List<NodeId> servers) {
+            ids.retainAll(servers);
+            return members(servers);
         }
 
         /** Sets how the handshakes of requests travel. */
@@ -320,12 +326,6 @@ public final class Simulation {
         /** Gives the disks other incarnations than those of a simulation with the same seed. */
         Builder otherDisks() {
             this.firstDisk = Integer.MAX_VALUE;
-            return this;
-        }
-
-        /** Shows everything that the servers do to this observer, instead of a trace. */
-        Builder observer(Observer observer) {
-            this.tracer = observer;
             return this;
         }
 
@@ -368,13 +368,6 @@ public final class Simulation {
     /** Returns the servers, in the order of their ids. */
     public List<SimServer> servers() {
         return List.copyOf(servers.values());
-    }
-
-    /** Returns the servers that clients call: all but those that {@link Builder#members} has left out. */
-    List<SimServer> serversForClients() {
-        return servers.values().stream()
-                .filter(server -> builder.initial.contains(server.id()) || !builder.ids.contains(server.id()))
-                .toList();
     }
 
     /** Returns the server with this id. */

@@ -22,7 +22,7 @@
  * </ul>
  *
  * <p>The tests of this package also run more of the product in the simulator: the node's engine ({@code EngineRun}, on
- * {@code SimHost}, {@code SimJvm} and {@code SimSockets}), many groups ({@code MultiGroupRun}), their catalog
+ * {@code SimHost}, {@code SimJvm} and {@code SimSockets}), whole nodes with their catalog
  * ({@code LifecycleRun}), the key-value store ({@code StoreCluster}) and locks ({@code LockRun}).
  */
 @NullMarked

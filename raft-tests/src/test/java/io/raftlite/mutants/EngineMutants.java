@@ -161,6 +161,12 @@ final class EngineMutants {
                         "http/link/Timeouts.java",
                         "return silentNanos >= election.toNanos() &&",
                         "return false &&",
+                        "quiescence"),
+                inEngine(
+                        "the links of quiescent groups are checked rarely",
+                        "http/link/Timeouts.java",
+                        "isMonitored ? election.toNanos() / 5 :",
+                        "isMonitored ? election.toNanos() * 4 / 5 :",
                         "quiescence"));
     }
 }

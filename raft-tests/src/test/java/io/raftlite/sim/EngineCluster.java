@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
+import io.raftlite.replica.Applied;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -10,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The nodes and groups of a run of the engine. Each group is a {@link Simulation} with all its checks; they share one
@@ -19,6 +22,8 @@ import java.util.function.Consumer;
 final class EngineCluster implements SimWorld {
     /** How long a leader stays quiescent at most while a member is behind. */
     private static final Duration LONGEST_QUIESCENCE = Duration.ofMinutes(1);
+
+    private static final Duration MAX_WRITE_TIME = Duration.ofSeconds(10);
 
     private final EngineSettings settings;
     private final Map<NodeId, SimHost> hosts = new TreeMap<>();
@@ -36,9 +41,8 @@ final class EngineCluster implements SimWorld {
         this.sockets = new SimSockets(this, new Lots(seed, "sockets"));
         Lots random = new Lots(seed, "groups");
         for (int number = 1; number <= settings.groups(); number++) {
-            boolean isEverywhere = number == 1 || random.happens(0.8);
-            int size = isEverywhere ? settings.nodes() : (int) random.between(1, settings.nodes());
-            Simulation group = Simulation.of(size)
+            Simulation group = Simulation.of(settings.nodes())
+                    .only(number == 1 ? allNodes() : someNodes(random))
                     .seed(number == 1 ? seed : random.next())
                     .group(
                             "g" + number,
@@ -50,6 +54,7 @@ final class EngineCluster implements SimWorld {
                     .config(config -> config.leaseReads(settings.leases()).sleeps(true))
                     .build();
             group.observers().add(new DeliveryChecker());
+            group.observers().add(new QuiescenceChecker(group));
             groups.add(group);
             Configuration initial = group.configuration();
             for (SimServer server : group.servers()) {
@@ -57,6 +62,24 @@ final class EngineCluster implements SimWorld {
                         .add(group, initial);
             }
         }
+    }
+
+    private List<NodeId> allNodes() {
+        return IntStream.range(0, settings.nodes())
+                .mapToObj(i -> NodeId.of(String.valueOf((char) ('A' + i))))
+                .toList();
+    }
+
+    private List<NodeId> someNodes(Lots random) {
+        List<NodeId> nodes = new ArrayList<>(allNodes());
+        if (!settings.isLarge()) {
+            return random.happens(0.8) ? nodes : nodes.subList(0, (int) random.between(1, nodes.size()));
+        }
+        int size = random.oneOf(List.of(nodes.size(), nodes.size(), 3, (int) random.between(1, nodes.size())));
+        while (nodes.size() > size) {
+            nodes.remove(random.oneOf(nodes));
+        }
+        return nodes;
     }
 
     EngineSettings settings() {
@@ -124,6 +147,18 @@ final class EngineCluster implements SimWorld {
         return hasFaults;
     }
 
+    /**
+     * Lets all tasks that wait for a disk return. Such a task runs other events on its own stack, and on many faulty disks the next
+     * wait may always begin before the last one ends. Then only an event can end the faults.
+     */
+    void endDiskFaults() {
+        if (hasFaults) {
+            hasFaults = false;
+            first().faults(settings.baseline());
+            hosts.values().forEach(SimHost::endDiskFaults);
+        }
+    }
+
     /** Ends all faults, starts every node, and waits until each group has a leader with nothing left to do. */
     void endFaults() {
         hasFaults = false;
@@ -154,6 +189,25 @@ final class EngineCluster implements SimWorld {
             }
         });
         each(Simulation::awaitCalm);
+    }
+
+    /** Repeats a write at a node until it succeeds. */
+    void write(Simulation group, NodeId node) {
+        long sinceNanos = group.now();
+        while (true) {
+            CompletableFuture<Applied> result = group.server(node).submit(Registers.add("n", 0));
+            group.awaitUntil("a write has a result", result::isDone);
+            if (!result.isCompletedExceptionally()) {
+                return;
+            }
+            in(
+                    group,
+                    () -> SafetyChecker.require(
+                            group.now() - sinceNanos < MAX_WRITE_TIME.toNanos(),
+                            () -> "a write at " + node + " fails although a majority works: "
+                                    + result.handle((done, failure) -> failure).join()));
+            group.run(Duration.ofMillis(100));
+        }
     }
 
     @Override

@@ -65,6 +65,13 @@ class EngineFaultsTest {
         }
     }
 
+    @Test
+    void quiescent_groups_of_a_large_run_replace_their_leaders_in_time() {
+        Map<String, Long> counts = search(LongStream.of(18));
+
+        assertThat(counts.get("failovers")).isGreaterThan(1);
+    }
+
     /** In this run the group's fsync finds no space between a write of the checkpoint and its fsync. */
     @Test
     void a_checkpoint_keeps_the_records_that_a_failed_fsync_of_their_group_may_have_dropped() {

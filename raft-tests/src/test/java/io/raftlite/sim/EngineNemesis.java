@@ -26,9 +26,14 @@ final class EngineNemesis {
     private final EngineCluster world;
     private final RunPlan plan;
 
+    /** Whether the kinds that {@link AllGroupsFaults} knows take its form in this run. */
+    private final boolean hitsAllGroups;
+
     EngineNemesis(EngineCluster world, RunPlan plan) {
         this.world = world;
         this.plan = plan;
+        this.hitsAllGroups =
+                new Lots(plan.seed(), "forms").happens(world.settings().isLarge() ? 0.8 : 0.25);
     }
 
     void start() {
@@ -53,6 +58,9 @@ final class EngineNemesis {
 
     private void inject(FaultKind kind, FaultContext fault) {
         SimHost host = world.host(fault.leaderOrAny().id());
+        if (hitsAllGroups && new AllGroupsFaults(world, fault).inject(kind, host)) {
+            return;
+        }
         Lots random = fault.random();
         switch (kind) {
             case CRASH_AT_FSYNC, CRASH_AT_EVENT, PRIORITY ->

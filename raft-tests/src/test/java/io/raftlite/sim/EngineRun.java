@@ -1,5 +1,6 @@
 package io.raftlite.sim;
 
+import io.raftlite.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,18 +11,29 @@ import java.util.Optional;
  * {@link EngineSeedRunner} does that.
  */
 final class EngineRun {
-    /** The faults end early after this many events. */
+    /** The faults end early after this many events; in a large run, after as many for each group. */
     private static final long MAX_FAULT_PHASE_EVENTS = 4_000;
 
     private static final long MAX_EVENTS = 400_000;
+    private static final int FAILOVERS_OF_A_LARGE_RUN = 3;
     private static final long MAX_SKEW_NANOS = Duration.ofDays(100).toNanos();
     private static final Duration RECOVERY = Duration.ofSeconds(8);
 
-    /** @param traceHash equal in every run of a plan */
-    record Report(int groups, long events, long acknowledged, List<EngineSituation> reached, long traceHash) {}
+    /**
+     * @param failovers how often a quiescent group has replaced its leader in time
+     * @param traceHash equal in every run of a plan
+     */
+    record Report(
+            int groups,
+            long events,
+            long acknowledged,
+            long failovers,
+            List<EngineSituation> reached,
+            long traceHash) {}
 
     private final RunPlan plan;
     private final EngineCluster world;
+    private final boolean isLarge;
     private final Lots random;
     private final List<RegisterWorkload> clients = new ArrayList<>();
 
@@ -30,6 +42,7 @@ final class EngineRun {
         this.plan = plan;
         this.random = new Lots(plan.seed(), "run");
         this.world = new EngineCluster(plan.seed());
+        this.isLarge = world.settings().isLarge();
     }
 
     /** @throws SimulationException if a group violates a guarantee, or does not recover */
@@ -51,23 +64,29 @@ final class EngineRun {
     private Report run() {
         start();
         world.eventQueue().limit(MAX_EVENTS);
-        world.first().run(plan.storm(), MAX_FAULT_PHASE_EVENTS);
-        recover();
-        EngineFailoverChecks failoverChecks = new EngineFailoverChecks(world, random);
-        failoverChecks.writeEverywhere();
-        world.each(Simulation::awaitCalm);
-        if (random.happens(0.3)) {
-            failoverChecks.loseLeader();
+        world.eventQueue().in(plan.storm().plusSeconds(1).toNanos(), world::endDiskFaults);
+        world.first()
+                .run(
+                        plan.storm(),
+                        MAX_FAULT_PHASE_EVENTS * (isLarge ? world.groups().size() : 1));
+        if (new Lots(plan.seed(), "clients").happens(isLarge ? 0.8 : 0.1)) {
+            recoverWithClients();
+        } else {
+            recoverWithoutClients();
         }
+        world.each(group -> world.write(group, random.oneOf(votersWithTheirDisks(group))));
+        world.each(Simulation::awaitCalm);
+        long failovers = checkQuiescence();
         world.each(
                 group -> clientsOf(group).verify((Registers) group.awaitLeader().machine(), group.committedLog()));
         if (random.happens(0.1)) {
-            failoverChecks.loseMajority();
+            EngineMajorityLoss.run(world);
         }
         return new Report(
                 world.groups().size(),
                 world.first().events(),
                 clients.stream().mapToLong(RegisterWorkload::acknowledged).sum(),
+                failovers,
                 List.copyOf(world.reached()),
                 world.first().traceHash());
     }
@@ -77,11 +96,13 @@ final class EngineRun {
             host.clock().jump(random.between(0, MAX_SKEW_NANOS));
             host.start();
         }
-        double busy = random.oneOf(List.of(0.5, 1.5, 3.0)) / world.groups().size();
+        double busy = isLarge
+                ? random.oneOf(List.of(0.0, 0.1, 0.3))
+                : random.oneOf(List.of(0.5, 1.5, 3.0)) / world.groups().size();
+        int busyClients = isLarge ? plan.clients() : Math.min(3, plan.clients());
         for (Simulation group : world.groups()) {
             boolean isBusy = random.happens(busy);
-            RegisterWorkload workload =
-                    new RegisterWorkload(group, random.next(), isBusy ? Math.min(3, plan.clients()) : 1);
+            RegisterWorkload workload = new RegisterWorkload(group, random.next(), isBusy ? busyClients : 1);
             if (!isBusy) {
                 workload.allowQuiescence();
             }
@@ -90,16 +111,65 @@ final class EngineRun {
         new EngineNemesis(world, plan).start();
     }
 
-    /** Ends the faults. Each group must then elect a leader in time. */
-    private void recover() {
+    /** Ends the faults. Each group must then elect a leader in time; no request hides a lost wake-up. */
+    private void recoverWithoutClients() {
         clients.forEach(RegisterWorkload::end);
+        requireRecovery(world::endFaults);
+        world.awaitAgreement();
+    }
+
+    /** Ends the faults. Requests wake each group, so all members must catch up in time, and the clients must be served again. */
+    private void recoverWithClients() {
+        clients.forEach(RegisterWorkload::slowDown);
+        requireRecovery(() -> {
+            world.endFaults();
+            world.each(Simulation::awaitCalm);
+        });
+        List<Long> before = clients.stream().map(RegisterWorkload::acknowledged).toList();
+        world.each(group -> group.awaitUntil(
+                "a write is acknowledged after the faults",
+                () -> clientsOf(group).acknowledged()
+                        > before.get(world.groups().indexOf(group))));
+        clients.forEach(RegisterWorkload::end);
+        world.first().run(Duration.ofSeconds(1));
+        world.awaitAgreement();
+    }
+
+    private void requireRecovery(Runnable recovery) {
         long sinceNanos = world.first().now();
-        world.endFaults();
+        recovery.run();
         long millis = (world.first().now() - sinceNanos) / FaultContext.MILLI;
         SafetyChecker.require(
                 millis <= RECOVERY.toMillis(),
                 "the groups recovered only " + millis + " ms after the faults had ended");
-        world.awaitAgreement();
+    }
+
+    private static List<NodeId> votersWithTheirDisks(Simulation group) {
+        return group.configuration().voters().stream()
+                .filter(id -> !group.server(id).hasOtherDiskThan(group.configuration()))
+                .toList();
+    }
+
+    /**
+     * Injects single faults with a known outcome, and returns the number of failovers. Random faults cannot check the time of a
+     * failover, because during them a group may legally have no leader.
+     */
+    private long checkQuiescence() {
+        EngineQuiescenceChecks checks = new EngineQuiescenceChecks(world, random);
+        if (isLarge || random.happens(0.05)) {
+            checks.wake();
+        }
+        if (isLarge || random.happens(0.05)) {
+            checks.isolateLeader();
+        }
+        int kills = isLarge ? FAILOVERS_OF_A_LARGE_RUN : random.happens(0.25) ? 1 : 0;
+        for (int i = 0; i < kills; i++) {
+            checks.killLeader();
+        }
+        if (random.happens(0.1)) {
+            checks.closePortOfLeader();
+        }
+        return checks.failovers();
     }
 
     private RegisterWorkload clientsOf(Simulation group) {

@@ -71,6 +71,7 @@ public final class EngineSeedRunner {
                 counts.put("groups", (long) report.groups());
                 counts.put("events", report.events());
                 counts.put("writes", report.acknowledged());
+                counts.put("failovers", report.failovers());
                 counts.put("hash", report.traceHash());
                 report.reached().forEach(situation -> counts.put(situation.name(), 1L));
                 return counts;

@@ -7,6 +7,7 @@ import java.util.List;
 /**
  * What a seed chooses for a run of the engine, besides its faults.
  *
+ * @param isLarge whether the run has more nodes, clients and events than most, and all of the final checks
  * @param maxThreadNanos how long a task may wait for its thread; the longer, the more groups share a round
  * @param crashesAtStart the probability that a process crashes at one of its first writes
  * @param shortages the probability that a single operation of a disk finds no space or no file descriptor
@@ -14,6 +15,7 @@ import java.util.List;
 record EngineSettings(
         int nodes,
         int groups,
+        boolean isLarge,
         boolean leases,
         Faults baseline,
         MemoryVolume.Sizes sizes,
@@ -23,13 +25,21 @@ record EngineSettings(
         double shortages) {
     static final int MAX_GROUPS = 20;
 
+    private static final int MAX_NODES = 7;
+    private static final double LARGE_SHARE = 0.06;
+
     static EngineSettings of(long seed) {
         Lots random = new Lots(seed, "engine");
         // Most faults between groups need only two of them, and many short runs find more than a few long ones.
         int maxGroups = random.oneOf(List.of(2, 3, 3, 3, 4, 4, 6, MAX_GROUPS));
+        int nodes = random.oneOf(List.of(3, 3, 3, 3, 3, 3, 2, 4, 5, 1));
+        int groups = (int) random.between(1, maxGroups);
+        Lots large = new Lots(seed, "large run");
+        boolean isLarge = large.happens(LARGE_SHARE);
         return new EngineSettings(
-                random.oneOf(List.of(3, 3, 3, 3, 3, 3, 2, 4, 5, 1)),
-                (int) random.between(1, maxGroups),
+                isLarge ? (int) large.between(3, MAX_NODES) : nodes,
+                isLarge ? (int) large.between(1, MAX_GROUPS) : groups,
+                isLarge,
                 random.happens(0.3),
                 random.happens(0.5) ? Faults.NEARBY : Faults.NONE,
                 new MemoryVolume.Sizes(

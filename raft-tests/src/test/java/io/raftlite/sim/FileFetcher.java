@@ -54,7 +54,8 @@ final class FileFetcher implements SnapshotFetcher {
     private boolean download(Ready.Fetch fetch) {
         SimNetwork network = context.group().network();
         received = null;
-        if (!network.isCut(fetch.from(), context.host().id())
+        if (!context.host().areDownloadsCut()
+                && !network.isCut(fetch.from(), context.host().id())
                 && !network.isCut(context.host().id(), fetch.from())) {
             context.world()
                     .process(context.group(), fetch.from())

@@ -226,7 +226,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
             requirePrompt(replica);
             replica.check();
             server.recordIteration(status, replica.halted().isPresent());
-            context.host.stepped();
+            context.host.stepped(server);
         });
     }
 

@@ -42,6 +42,8 @@ final class SimHost implements SimMachine {
     private SimulatedLinks links;
     private boolean isOff;
     private boolean isDiskStalled;
+    private boolean areSnapshotsStalled;
+    private boolean areDownloadsCut;
     private long slowDiskNanos;
 
     SimHost(NodeId id, EngineCluster world, Lots random) {
@@ -62,9 +64,9 @@ final class SimHost implements SimMachine {
         return id;
     }
 
-    /** Returns this node's server in the first group, which is on every node. */
-    SimServer first() {
-        return first;
+    /** Returns this node's server in each of its groups. */
+    List<SimServer> servers() {
+        return List.copyOf(hostedGroups.keySet());
     }
 
     List<Simulation> groups() {
@@ -217,15 +219,18 @@ final class SimHost implements SimMachine {
 
     /** Ends the process, if it runs; in half of the cases the machine loses its power. */
     void crash() {
-        SimJvm stopping = jvm;
-        if (stopping == null) {
-            return;
+        if (jvm != null) {
+            crash(random.happens(0.5));
         }
+    }
+
+    /** Ends the process, which must run. */
+    void crash(boolean losesPower) {
+        SimJvm stopping = jvm;
         jvm = null;
         links = null;
         stopping.end();
         volume.endProcess();
-        boolean losesPower = random.happens(0.5);
         note(() -> losesPower ? "loses its power" : "is killed");
         isOff = losesPower;
         world.sockets().ended(stopping, losesPower);
@@ -235,6 +240,13 @@ final class SimHost implements SimMachine {
         }
         running.clear();
         hostedGroups.keySet().stream().filter(SimServer::isRunning).toList().forEach(SimServer::crash);
+    }
+
+    /** Changes the election priority in all groups, and ends the process, which reads the priority only at its start. */
+    void priority(int priority) {
+        crash();
+        note(() -> "gets the priority " + priority);
+        hostedGroups.keySet().forEach(server -> server.priority(priority));
     }
 
     /** Replaces the disk with an empty one. */
@@ -262,6 +274,24 @@ final class SimHost implements SimMachine {
         return isDiskStalled;
     }
 
+    void stallSnapshots(boolean areStalled) {
+        areSnapshotsStalled = areStalled;
+    }
+
+    @Override
+    public boolean areSnapshotsStalled() {
+        return areSnapshotsStalled;
+    }
+
+    void cutDownloads(boolean areCut) {
+        areDownloadsCut = areCut;
+    }
+
+    /** Returns whether this node's downloads of snapshots break, although its links work. */
+    boolean areDownloadsCut() {
+        return areDownloadsCut;
+    }
+
     /** Makes each task of the disk take up to this much longer. */
     void slowDisk(long nanos) {
         slowDiskNanos = nanos;
@@ -278,21 +308,39 @@ final class SimHost implements SimMachine {
         return random.between(MICRO, world.settings().maxThreadNanos());
     }
 
-    /**
-     * Sometimes advances the clock, so that a group's step seems to exceed the time budget of a round. Not with leases,
-     * which need steady clocks.
-     */
-    void stepped() {
+    /** Injects the faults that follow a step of a group. */
+    void stepped(SimServer server) {
+        if (server.isLastIteration()) {
+            // The messages of the step are sent by then, but its writes are not durable.
+            world.eventQueue().in(0, () -> {
+                if (server.isCrashDue()) {
+                    world.count(EngineSituation.CRASH_AFTER_A_STEP, true);
+                    crash();
+                    startLater();
+                }
+            });
+        }
+        // The step seems to exceed the time budget of a round. Not with leases, which need steady clocks.
         if (world.hasFaults() && !world.settings().leases() && random.happens(0.01)) {
             clock().jump(6 * FaultContext.MILLI);
         }
     }
 
-    /** Ends the faults of this machine, and a process whose disk has failed. */
-    void endFaults() {
+    void endDiskFaults() {
         volume.calm();
         isDiskStalled = false;
+        areSnapshotsStalled = false;
         slowDiskNanos = 0;
+    }
+
+    /** Ends the faults of this machine, and a process whose disk has failed or that starts no elections. */
+    void endFaults() {
+        endDiskFaults();
+        areDownloadsCut = false;
+        hostedGroups.keySet().forEach(server -> server.crashAfterTurns(0));
+        if (first.leavesElectionsToOthers()) {
+            priority(RaftConfig.MAX_PRIORITY);
+        }
         if (volume.hasFailed()) {
             crash();
         }

@@ -36,6 +36,7 @@ final class SimJvm {
     private static final class Pool {
         private final SimExecutor executor;
         private final boolean isCheckpoint;
+        private final boolean isSnapshot;
         private final boolean usesDisk;
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private int running;
@@ -43,6 +44,7 @@ final class SimJvm {
         private Pool(SimExecutor executor) {
             this.executor = executor;
             this.isCheckpoint = executor.name().startsWith("raft-settle");
+            this.isSnapshot = executor.name().startsWith("raft-snapshot");
             this.usesDisk = DISK_THREADS.matcher(executor.name()).lookingAt();
         }
 
@@ -205,7 +207,7 @@ final class SimJvm {
     }
 
     private void runUnlessStalled(Pool pool) {
-        if (pool.usesDisk && host.isDiskStalled()) {
+        if ((pool.usesDisk && host.isDiskStalled()) || (pool.isSnapshot && host.areSnapshotsStalled())) {
             enterIn(20 * FaultContext.MILLI, () -> runUnlessStalled(pool));
         } else if (pool.isReady()) {
             runNext(pool);

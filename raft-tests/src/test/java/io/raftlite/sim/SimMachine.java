@@ -20,6 +20,11 @@ interface SimMachine {
 
     boolean isDiskStalled();
 
+    /** Returns whether snapshots wait, although the disk works for the log. */
+    default boolean areSnapshotsStalled() {
+        return false;
+    }
+
     /** Returns whether this machine has lost its power, and has not started since. */
     boolean isOff();
 

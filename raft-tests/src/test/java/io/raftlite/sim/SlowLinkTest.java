@@ -74,7 +74,16 @@ class SlowLinkTest {
         private static EngineSettings settings(int groups) {
             MemoryVolume.Sizes sizes = new MemoryVolume.Sizes(1 << 20, 1 << 20, 1 << 20, Duration.ofSeconds(1));
             return new EngineSettings(
-                    3, groups, false, Faults.NEARBY, sizes, 20_000, 0, new SimWorld.Connections(65_536, 0, 0), 0);
+                    3,
+                    groups,
+                    false,
+                    false,
+                    Faults.NEARBY,
+                    sizes,
+                    20_000,
+                    0,
+                    new SimWorld.Connections(65_536, 0, 0),
+                    0);
         }
 
         private static void elect(Simulation group) {
