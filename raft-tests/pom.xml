@@ -13,6 +13,12 @@
     <name>Raft Lite Tests</name>
     <description>A deterministic simulator for replicated state machines, and the tests of the whole.</description>
 
+    <properties>
+        <ui.skip>true</ui.skip>
+        <playwright.version>1.64.0</playwright.version>
+        <axe.version>4.11.3</axe.version>
+    </properties>
+
     <dependencies>
         <dependency>
             <groupId>io.raftlite</groupId>
@@ -166,6 +172,19 @@
                             </sources>
                         </configuration>
                     </execution>
+                    <execution>
+                        <!-- These tests need a library that only the profiles ui and browser should have to fetch. -->
+                        <id>ui</id>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <skipAddTestSource>${ui.skip}</skipAddTestSource>
+                            <sources>
+                                <source>src/ui/java</source>
+                            </sources>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>
@@ -198,51 +217,43 @@
         <!-- The parent describes the profiles that have no comment here. -->
         <profile>
             <id>ui</id>
+            <properties>
+                <ui.skip>false</ui.skip>
+            </properties>
             <dependencies>
                 <dependency>
                     <groupId>com.microsoft.playwright</groupId>
                     <artifactId>playwright</artifactId>
-                    <version>1.64.0</version>
+                    <version>${playwright.version}</version>
                     <scope>test</scope>
                 </dependency>
                 <dependency>
                     <groupId>com.deque.html.axe-core</groupId>
                     <artifactId>playwright</artifactId>
-                    <version>4.11.3</version>
+                    <version>${axe.version}</version>
                     <scope>test</scope>
                 </dependency>
             </dependencies>
-            <build>
-                <plugins>
-                    <plugin>
-                        <!-- These tests need a library that no other build should have to fetch. -->
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>build-helper-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>ui</id>
-                                <goals>
-                                    <goal>add-test-source</goal>
-                                </goals>
-                                <configuration>
-                                    <sources>
-                                        <source>src/ui/java</source>
-                                    </sources>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <environmentVariables>
-                                <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
-                            </environmentVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
+        </profile>
+        <profile>
+            <id>browser</id>
+            <properties>
+                <ui.skip>false</ui.skip>
+            </properties>
+            <dependencies>
+                <dependency>
+                    <groupId>com.microsoft.playwright</groupId>
+                    <artifactId>playwright</artifactId>
+                    <version>${playwright.version}</version>
+                    <scope>test</scope>
+                </dependency>
+                <dependency>
+                    <groupId>com.deque.html.axe-core</groupId>
+                    <artifactId>playwright</artifactId>
+                    <version>${axe.version}</version>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
         </profile>
         <profile>
             <id>spec</id>

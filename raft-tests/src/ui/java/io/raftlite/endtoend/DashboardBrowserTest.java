@@ -1,6 +1,9 @@
 package io.raftlite.endtoend;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.raftlite.endtoend.Chromium.desktop;
+import static io.raftlite.endtoend.Chromium.phone;
+import static io.raftlite.endtoend.Chromium.picture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
@@ -8,13 +11,9 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.Route;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
@@ -24,7 +23,6 @@ import io.raftlite.node.http.TokenRole;
 import io.raftlite.ports.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,63 +42,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("ui")
 @ExtendWith(SkipReason.class)
 class DashboardBrowserTest {
-    /** Where the tests leave pictures of the page; the README shows one of them. */
-    private static final Path PICTURES = Jars.root().resolve("raft-tests/target/ui");
+    @RegisterExtension
+    static final Chromium CHROMIUM = new Chromium();
 
     private static final String HEALTHY = "Healthy, tolerates 1 failure";
     private static final String DEGRADED = "Degraded, tolerates no failure";
 
-    private final List<String> errors = new ArrayList<>();
-
     @TempDir
     Path directory;
 
-    private Playwright playwright;
-    private Browser browser;
     private RealCluster cluster;
 
     @BeforeEach
     void start() {
-        String chromium = Chromium.find();
-        PlaywrightAssertions.setDefaultAssertionTimeout(30_000);
-        playwright = Playwright.create();
-        // As root, Chromium runs only without its sandbox. It opens no page but ours.
-        browser = playwright
-                .chromium()
-                .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(Path.of(chromium))
-                        .setArgs(List.of("--no-sandbox")));
         cluster = new RealCluster(directory, 3, "--election-timeout", "2s");
     }
 
     @AfterEach
     void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
-        if (playwright != null) {
-            playwright.close();
-        }
-    }
-
-    private static Browser.NewContextOptions desktop() {
-        return new Browser.NewContextOptions().setViewportSize(1280, 800);
-    }
-
-    private Page open(String url, Browser.NewContextOptions options) {
-        Page page = browser.newContext(options).newPage();
-        page.setDefaultTimeout(20_000);
-        page.onPageError(errors::add);
-        page.onDialog(dialog -> {
-            errors.add("a dialog: " + dialog.message());
-            dialog.dismiss();
-        });
-        page.navigate(url);
-        return page;
+        cluster.close();
     }
 
     private Page openFollower(String leader, Browser.NewContextOptions options) {
-        Page page = open(cluster.url(cluster.otherThan(leader)), options);
+        Page page = CHROMIUM.open(cluster.url(cluster.otherThan(leader)), options);
         assertThat(verdict(page)).hasText(HEALTHY);
         return page;
     }
@@ -121,10 +86,6 @@ class DashboardBrowserTest {
         page.getByLabel("Submit a command").fill(command);
         page.keyboard().press("Enter");
         assertThat(page.locator("#answers li").first()).containsText("index");
-    }
-
-    static void picture(Page page, String name) {
-        page.screenshot(new Page.ScreenshotOptions().setPath(PICTURES.resolve(name)));
     }
 
     @Test
@@ -170,7 +131,6 @@ class DashboardBrowserTest {
                 .equals(1));
         page.evaluate("scrollTo(0, 0)");
         picture(page, "dashboard.png");
-        assertThat(errors).isEmpty();
     }
 
     private void submitVisits(String node) throws Exception {
@@ -184,7 +144,7 @@ class DashboardBrowserTest {
         cluster.startAll();
         String leader = cluster.awaitLeader();
         String url = cluster.url(leader);
-        Page page = open(url, desktop());
+        Page page = CHROMIUM.open(url, desktop());
         assertThat(verdict(page)).hasText(HEALTHY);
 
         cluster.process(leader).kill();
@@ -198,7 +158,7 @@ class DashboardBrowserTest {
         cluster = new RealCluster(directory, 1);
         cluster.startAll();
         String leader = cluster.awaitLeader();
-        BrowserContext context = browser.newContext(desktop());
+        Page page = CHROMIUM.newPage(desktop());
         // As behind a forwarded port, the members name addresses that are not the browser's.
         String url = "http://localhost:" + cluster.port(leader) + "/";
         String members = "{id: 'A', name: 'A', url: 'http://localhost:1', kind: 'voter'},"
@@ -206,17 +166,16 @@ class DashboardBrowserTest {
         String node = "{node: '%1$s', id: '%1$s', role: '%2$s', term: 3, lastIndex: 9, members: [" + members + "]}";
         String news = "{time: " + System.currentTimeMillis() + ", nodes: [" + node.formatted("A", "leader") + ", "
                 + node.formatted("B", "follower") + "]}";
-        context.route(
+        page.route(
                 "**/api/v1/events",
                 route -> route.fulfill(new Route.FulfillOptions()
                         .setContentType("text/event-stream")
                         .setBody("data: " + JsonParser.parseString(news) + "\n\n")));
-        Page page = context.newPage();
         page.navigate(url);
         assertThat(page.locator("#leader")).hasText("A");
 
         cluster.process(leader).kill();
-        context.unrouteAll();
+        page.unrouteAll();
 
         assertThat(page.locator("#others")).containsText("Go to B");
         assertThat(page.locator("#gone-text")).hasText("Trying again \u2026");
@@ -232,7 +191,7 @@ class DashboardBrowserTest {
                 Stream.concat(demo.stream(), Stream.of("--port", String.valueOf(port)))
                         .toList())) {
             process.awaitLine("what to try", line -> line.contains("--log-level info"));
-            Page page = open("http://localhost:" + (port + 3), desktop());
+            Page page = CHROMIUM.open("http://localhost:" + (port + 3), desktop());
             assertThat(verdict(page)).hasText(HEALTHY);
             String old = page.locator("#leader").textContent();
 
@@ -254,7 +213,6 @@ class DashboardBrowserTest {
             button(page, "Heal the network").click();
 
             assertThat(verdict(page)).hasText(HEALTHY);
-            assertThat(errors).isEmpty();
         }
     }
 
@@ -274,7 +232,6 @@ class DashboardBrowserTest {
                 .click();
         assertThat(page.locator("#key-name")).hasText("<script>alert(1)</script>");
         assertThat(page.locator("#value")).hasText(value);
-        assertThat(errors).isEmpty();
     }
 
     @ParameterizedTest
@@ -303,9 +260,7 @@ class DashboardBrowserTest {
     @Test
     void a_phone_needs_no_sideways_scrolling_and_nothing_flies_for_those_who_prefer_less_motion() throws Exception {
         cluster.startAll();
-        Browser.NewContextOptions phone =
-                new Browser.NewContextOptions().setViewportSize(390, 844).setReducedMotion(ReducedMotion.REDUCE);
-        Page page = openFollower(cluster.awaitLeader(), phone);
+        Page page = openFollower(cluster.awaitLeader(), phone().setReducedMotion(ReducedMotion.REDUCE));
         picture(page, "phone.png");
         String time = page.locator("#when").textContent();
         assertThat(page.locator("#when")).not().hasText(time);
@@ -332,15 +287,14 @@ class DashboardBrowserTest {
             node.add("members", list);
             nodes.add(node);
         }
-        BrowserContext context = browser.newContext(new Browser.NewContextOptions().setViewportSize(390, 844));
-        context.route(
+        Page page = CHROMIUM.newPage(phone());
+        page.route(
                 "**/api/v1/events",
                 route -> route.fulfill(new Route.FulfillOptions()
                         .setContentType("text/event-stream")
                         .setBody("data: {\"time\": " + System.currentTimeMillis() + ", \"nodes\": " + nodes
                                 + ", \"verdict\": {\"health\": \"healthy\", \"tolerates\": 4, \"text\": \"healthy: A leads\"}"
                                 + "}\n\n")));
-        Page page = context.newPage();
         page.navigate(cluster.url("A"));
         return page;
     }
@@ -364,7 +318,8 @@ class DashboardBrowserTest {
         Files.writeString(tokens, TokenLine.of(rights, token, Optional.empty()).text());
         cluster = new RealCluster(directory, 1, "--tokens", tokens.toString());
         cluster.startAll().awaitLine("a leader", line -> line.contains("became leader"));
-        Page page = open(cluster.url("A"), desktop());
+        cluster.process("A").awaitLine("its port", line -> line.contains("listening on"));
+        Page page = CHROMIUM.open(cluster.url("A"), desktop());
 
         Locator field = page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("Token"));
         field.fill("wrong");

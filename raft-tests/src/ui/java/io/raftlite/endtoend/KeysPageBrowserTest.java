@@ -1,20 +1,17 @@
 package io.raftlite.endtoend;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.raftlite.endtoend.Chromium.desktop;
+import static io.raftlite.endtoend.Chromium.picture;
 import static io.raftlite.endtoend.DashboardBrowserTest.button;
-import static io.raftlite.endtoend.DashboardBrowserTest.picture;
 import static io.raftlite.endtoend.DashboardBrowserTest.seriousFindings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
-import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftlite.node.access.TokenLine;
 import io.raftlite.node.http.AccessRights;
@@ -31,12 +28,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the page of the keys in a headless Chromium, and checks through the API what it has written. */
@@ -45,10 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 class KeysPageBrowserTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static Playwright playwright;
-    private static Browser browser;
+    @RegisterExtension
+    static final Chromium CHROMIUM = new Chromium();
 
-    private final List<String> errors = new ArrayList<>();
     private final String admin = TokenLine.newToken();
 
     @TempDir
@@ -59,51 +54,20 @@ class KeysPageBrowserTest {
     private boolean hasTokens;
     private Page page;
 
-    @BeforeAll
-    static void startBrowser() {
-        String chromium = Chromium.find();
-        PlaywrightAssertions.setDefaultAssertionTimeout(30_000);
-        playwright = Playwright.create();
-        // As root, Chromium runs only without its sandbox. It opens no page but ours.
-        browser = playwright
-                .chromium()
-                .launch(new BrowserType.LaunchOptions()
-                        .setExecutablePath(Path.of(chromium))
-                        .setArgs(List.of("--no-sandbox")));
-    }
-
-    @AfterAll
-    static void stopBrowser() {
-        if (playwright != null) {
-            playwright.close();
-        }
-    }
-
     @AfterEach
     void stop() {
-        if (page != null) {
-            page.context().close();
-        }
         cluster.close();
-        assertThat(errors).isEmpty();
     }
 
     private void start(String... options) throws InterruptedException {
         cluster = new RealCluster(directory, 1, options);
         cluster.startAll().awaitLine("a leader", line -> line.contains("became leader"));
+        cluster.process("A").awaitLine("its port", line -> line.contains("listening on"));
         store = cluster.url("A");
     }
 
     private void open(String path) {
-        page = browser.newContext(new Browser.NewContextOptions().setViewportSize(1280, 800))
-                .newPage();
-        page.onPageError(errors::add);
-        page.onConsoleMessage(message -> {
-            if (message.text().contains("Content Security Policy")) {
-                errors.add(message.text());
-            }
-        });
-        page.navigate(store + path);
+        page = CHROMIUM.open(store + path, desktop());
     }
 
     /** Sends a request that must succeed. */
