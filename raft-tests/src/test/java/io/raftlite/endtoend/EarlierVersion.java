@@ -48,10 +48,7 @@ record EarlierVersion(Path nodeJar, Path clientJar) {
                 "\n-XX:ReservedCodeCacheSize=128m\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
-        SystemCommand.run(
-                "mvn",
-                "--batch-mode",
-                "--quiet",
+        SystemCommand.maven(
                 "--file",
                 folder.resolve("pom.xml").toString(),
                 "--projects",

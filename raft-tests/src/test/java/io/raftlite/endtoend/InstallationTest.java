@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -91,11 +92,9 @@ class InstallationTest {
     }
 
     private static RunningProcess start(Path directory, String command) {
-        Map<String, String> environment = Map.of(
-                "JAVA_HOME",
-                System.getProperty("java.home"),
-                "MAVEN_OPTS",
-                Jars.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
+        Map<String, String> environment = new TreeMap<>(JvmOptions.ofTheBuild());
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("MAVEN_OPTS", Jars.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
         return RunningProcess.start(directory, List.of("sh", "-c", "exec " + command), environment);
     }
 

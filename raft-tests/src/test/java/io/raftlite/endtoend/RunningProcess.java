@@ -48,7 +48,9 @@ public final class RunningProcess implements AutoCloseable {
 
     private static RunningProcess start(Path directory, ProcessBuilder builder, Map<String, String> environment) {
         builder.directory(directory.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("RAFT_"));
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("RAFT_") || JvmOptions.VARIABLES.contains(name));
         builder.environment().putAll(environment);
         try {
             return new RunningProcess(builder.start());

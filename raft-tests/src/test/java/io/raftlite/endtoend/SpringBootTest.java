@@ -75,14 +75,7 @@ class SpringBootTest {
         Files.writeString(
                 file, OURS.matcher(project).replaceAll("").replaceFirst("</dependencies>\\s*<build>", theirs));
         try {
-            SystemCommand.run(
-                    "mvn",
-                    "--batch-mode",
-                    "--quiet",
-                    "--file",
-                    file.toString(),
-                    "dependency:copy-dependencies",
-                    "-DoutputDirectory=" + jars);
+            SystemCommand.maven("--file", file.toString(), "dependency:copy-dependencies", "-DoutputDirectory=" + jars);
         } catch (IOException noRepository) {
             Assumptions.abort("skipped: it takes Maven and its repository: " + noRepository.getMessage());
         }

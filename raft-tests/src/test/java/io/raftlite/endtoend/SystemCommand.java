@@ -22,11 +22,23 @@ final class SystemCommand {
      * @throws IOException with the output and the command, if the program is missing or fails
      */
     static String run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        return run(new ProcessBuilder(command));
+    }
+
+    /** Runs Maven as {@link #run} does, with the {@link JvmOptions} of the build. */
+    static void maven(String... arguments) throws IOException, InterruptedException {
+        ProcessBuilder maven = new ProcessBuilder("mvn", "--batch-mode", "--quiet");
+        maven.command().addAll(List.of(arguments));
+        maven.environment().putAll(JvmOptions.ofTheBuild());
+        run(maven);
+    }
+
+    private static String run(ProcessBuilder builder) throws IOException, InterruptedException {
+        Process process = builder.redirectErrorStream(true).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + output.strip());
+            throw new IOException(String.join(" ", builder.command()) + ": " + output.strip());
         }
         return output;
     }
