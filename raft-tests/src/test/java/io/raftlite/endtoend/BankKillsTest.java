@@ -37,7 +37,7 @@ class BankKillsTest {
         Random random = new Random(seed);
         Banks banks = new Banks(directory);
         try (RealCluster cluster = banks.cluster().running(banks.node(machine))) {
-            cluster.startReady();
+            cluster.startSettled();
             try (BankLoad load = new BankLoad(cluster.javaClient(), seed)) {
                 for (int left = kills; left > 0; ) {
                     left -= injectFault(cluster, load, random, left);

@@ -26,7 +26,7 @@ class ClientCommandsTest {
     @Test
     void members_are_added_promoted_replaced_and_removed() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             assertThat(done(cluster, "members", "list"))
                     .contains(cluster.url("A"), cluster.url("B"), cluster.url("C"), "3 voters");
@@ -35,12 +35,12 @@ class ClientCommandsTest {
             assertThat(done(cluster, "members", "add", cluster.url("D"), "--learner"))
                     .containsPattern(cluster.url("D") + ".*learner");
             cluster.start("D");
-            awaitCaughtUp(cluster, leader, "D");
+            cluster.awaitSettled();
             assertThat(cluster.members(leader)).containsEntry(cluster.url("D"), "learner");
             done(cluster, "members", "promote", cluster.url("D"));
             cluster.await(
                     "D to vote", () -> "voter".equals(cluster.members(leader).get(cluster.url("D"))));
-            cluster.await("the change to be complete", () -> cluster.hasStableConfiguration(leader));
+            cluster.awaitSettled();
 
             String old = cluster.otherThan(leader);
             cluster.prepare("E", leader);
@@ -61,7 +61,7 @@ class ClientCommandsTest {
             RunningProcess unsure = cluster.client("members", "remove", cluster.url("D"));
             assertThat(unsure.exitCode()).isEqualTo(2);
             assertThat(unsure.text()).contains("--yes");
-            cluster.await("the change to be complete", () -> cluster.hasStableConfiguration(leader));
+            cluster.awaitSettled();
             assertThat(done(cluster, "members", "remove", cluster.url("D"), "--yes"))
                     .doesNotContain(cluster.url("D"))
                     .contains("3 voters");
@@ -75,7 +75,7 @@ class ClientCommandsTest {
         assertThat(new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor())
                 .isZero();
         try (RealCluster cluster = new RealCluster(directory, 1)) {
-            cluster.startReady();
+            cluster.startSettled();
             List<String> command = Jars.clientCommand();
             command.add(1, "-Djdk.net.hosts.file=" + hosts);
             String endpoints = "http://stopped.test:5000," + cluster.url("A").replace("localhost", "127.0.0.1");
@@ -95,11 +95,6 @@ class ClientCommandsTest {
         return process.text();
     }
 
-    private static void awaitCaughtUp(RealCluster cluster, String leader, String name) throws InterruptedException {
-        cluster.awaitApplied(
-                name, cluster.status(leader).orElseThrow().get("commitIndex").getAsLong());
-    }
-
     /** Like an installation in a folder with a blank in its name, a link on the path, and a plain shell. */
     @Test
     void the_script_runs_through_a_link_and_starts_faster_the_next_time() throws Exception {
@@ -111,8 +106,7 @@ class ClientCommandsTest {
         assertThat(shell("sh rc --version", Map.of())).startsWith("raft-client ");
         try (RealCluster cluster = new RealCluster(directory, 1)) {
             cluster.await("the archive of classes", () -> hasArchive(folder));
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             // With this option Java does not start at all unless it can use the archive.
             Map<String, String> environment =
                     Map.of("RAFT_ENDPOINTS", cluster.url("A"), "JAVA_OPTS", "-Xshare:on", "LC_ALL", "C");
@@ -146,7 +140,7 @@ class ClientCommandsTest {
     @Test
     void the_leader_hands_over_and_a_named_node_takes_a_snapshot() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String successor = cluster.otherThan(leader);
             done(cluster, "set", "x", "1");
@@ -155,7 +149,7 @@ class ClientCommandsTest {
             assertThat(cluster.awaitLeader()).isEqualTo(successor);
             assertThat(done(cluster, "leader")).contains(cluster.url(successor));
 
-            awaitCaughtUp(cluster, successor, leader);
+            cluster.awaitSettled();
             assertThat(done(cluster, "snapshot", leader)).contains("snapshot of index", "bytes");
             assertThat(snapshotIndex(cluster, leader)).isPositive();
             assertThat(snapshotIndex(cluster, successor)).isZero();
@@ -166,7 +160,7 @@ class ClientCommandsTest {
     @Test
     void the_status_shows_the_progress_of_a_snapshot_that_a_node_receives() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3, "--snapshot-bytes", "300KB")) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String laggard = cluster.otherThan(leader);
             cluster.process(laggard).kill();
@@ -215,8 +209,7 @@ class ClientCommandsTest {
         Path file = directory.resolve("monday.raft");
         Path old = Files.createDirectories(directory.resolve("old"));
         try (RealCluster cluster = new RealCluster(old, 1)) {
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             for (int i = 0; i < KEYS; i++) {
                 assertThat(cluster.submit("A", "SET key" + i + "=value" + i).statusCode())
                         .isEqualTo(200);
@@ -229,8 +222,7 @@ class ClientCommandsTest {
 
         Path fresh = Files.createDirectories(directory.resolve("fresh"));
         try (RealCluster cluster = new RealCluster(fresh, 3)) {
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             assertThat(done(cluster, "restore", file.toString())).contains(KEYS + " keys restored");
             for (String name : cluster.names()) {
                 assertThat(cluster.value(name, "key" + (KEYS - 1))).isEqualTo("value" + (KEYS - 1));

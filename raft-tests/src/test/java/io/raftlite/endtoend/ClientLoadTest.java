@@ -27,8 +27,7 @@ class ClientLoadTest {
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         try (RealCluster cluster = new RealCluster(directory, 3, "--snapshot-bytes", "50KB")) {
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             try (CounterLoad load = CounterLoad.start(cluster, CLIENTS, COUNTERS)) {
                 for (int kill = 0; kill < KILLS; kill++) {
                     awaitProgress(cluster, load, 500 + random.nextInt(500));

@@ -29,7 +29,7 @@ class ClusterMaintenanceTest {
     @Test
     void a_node_joins_and_replaces_another() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3, SMALL_SNAPSHOTS)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             fill(cluster, leader, 40, 20_000);
 
@@ -40,7 +40,7 @@ class ClusterMaintenanceTest {
                     .filter(name -> !name.equals(leader) && !name.equals("D"))
                     .findFirst()
                     .orElseThrow();
-            cluster.await("the change to be complete", () -> cluster.hasStableConfiguration(leader));
+            cluster.awaitSettled();
             HttpResponse<String> removed = change(cluster, leader, "remove", cluster.url(leaving));
             assertThat(removed.statusCode()).as(removed.body()).isEqualTo(200);
             assertThat(cluster.members(leader)).hasSize(3).doesNotContainKey(cluster.url(leaving));
@@ -72,12 +72,9 @@ class ClusterMaintenanceTest {
     @Test
     void a_wiped_disk_is_refused_until_its_member_was_removed_and_added_again() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String wiped = cluster.otherThan(leader);
-            cluster.await("the members to be bound to their disks", () -> cluster.status(wiped)
-                    .map(status -> status.get("configurationIndex").getAsLong() > 0)
-                    .orElse(false));
             cluster.process(wiped).kill();
             cluster.wipe(wiped);
 
@@ -102,19 +99,14 @@ class ClusterMaintenanceTest {
     void a_node_that_starts_on_an_old_copy_of_its_data_is_refused_until_it_was_removed_and_added_again()
             throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3, "--election-timeout", "3s")) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String restored = cluster.otherThan(leader);
             String url = cluster.url(restored);
-            cluster.await("the members to be bound to their disks", () -> cluster.status(restored)
-                    .map(status -> status.get("configurationIndex").getAsLong() > 0)
-                    .orElse(false));
             Path image = directory.resolve("image");
             copy(cluster.data(restored), image);
             assertThat(cluster.submit(leader, "SET x=1").statusCode()).isEqualTo(200);
-            long written =
-                    cluster.status(leader).orElseThrow().get("commitIndex").getAsLong();
-            cluster.awaitApplied(restored, written);
+            cluster.awaitSettled();
             cluster.process(restored).kill();
             cluster.wipe(restored);
             copy(image, cluster.data(restored));
@@ -150,7 +142,7 @@ class ClusterMaintenanceTest {
         Path backup = directory.resolve("backup.bin");
         try (RealCluster cluster = new RealCluster(directory.resolve("old"), 1)) {
             Files.createDirectories(directory.resolve("old"));
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             fill(cluster, leader, 50, 30_000);
             cluster.download(leader, "/api/v1/backup", backup);
@@ -158,7 +150,7 @@ class ClusterMaintenanceTest {
 
         Files.createDirectories(directory.resolve("new"));
         try (RealCluster cluster = new RealCluster(directory.resolve("new"), 3)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             byte[] damaged = Files.readAllBytes(backup);
             damaged[damaged.length / 2] ^= 1;
@@ -190,7 +182,7 @@ class ClusterMaintenanceTest {
         // Two megabytes at one per second, so that the download lasts long enough for a kill to hit it.
         try (RealCluster cluster =
                 new RealCluster(directory, 3, "--snapshot-bytes", "300KB", "--snapshot-rate", "4MB")) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String laggard = cluster.otherThan(leader);
             cluster.process(laggard).kill();
@@ -217,7 +209,7 @@ class ClusterMaintenanceTest {
                 });
             }
             cluster.start(laggard);
-            cluster.awaitApplied(laggard, index(cluster, leader, "commitIndex"));
+            cluster.awaitSettled();
 
             assertThat(cluster.value(laggard, "key99")).as("seed " + seed).hasSize(20_000);
             cluster.process(leader).kill();

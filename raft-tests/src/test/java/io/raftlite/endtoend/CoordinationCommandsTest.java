@@ -26,8 +26,7 @@ class CoordinationCommandsTest {
     @BeforeAll
     static void start() throws Exception {
         cluster = new RealCluster(directory, 1);
-        cluster.startAll();
-        cluster.awaitLeader();
+        cluster.startSettled();
     }
 
     @AfterAll

@@ -37,7 +37,7 @@ class DiskFullTest {
             for (String name : cluster.names()) {
                 disks.put(name, MountedFileSystem.memory(cluster.data(name), "80m"));
             }
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             startClients(cluster, load);
 
@@ -96,8 +96,7 @@ class DiskFullTest {
         RealCluster cluster = new RealCluster(directory, 1);
         try (MountedFileSystem disk = MountedFileSystem.image(image, cluster.data("A"));
                 cluster) {
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             assertThat(writeBulk(cluster)).contains("\"success\":true");
 
             disk.fill();

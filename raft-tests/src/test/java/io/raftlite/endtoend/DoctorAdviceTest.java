@@ -33,10 +33,10 @@ class DoctorAdviceTest {
         cluster = new RealCluster(directory, 3);
         cluster.useIds();
         cluster.names().forEach(this::start);
-        run("health --wait --all");
+        cluster.awaitSettled();
         run("groups create orders");
         run("--group orders set x 1");
-        run("health --wait --all");
+        cluster.awaitSettled();
     }
 
     private void start(String node) {
@@ -164,7 +164,7 @@ class DoctorAdviceTest {
     @Test
     void leftovers_are_named_and_go() throws Exception {
         run("groups create old");
-        run("health --wait --all");
+        cluster.awaitSettled();
         cluster.process("C").terminate();
         Path data = cluster.data("C").resolve("groups/old");
         copy(data, directory.resolve("copy"));

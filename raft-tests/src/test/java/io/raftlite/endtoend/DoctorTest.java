@@ -59,7 +59,7 @@ class DoctorTest {
         try (RealCluster cluster = new RealCluster(directory, 3);
                 RaftClient client = RaftClient.connect(cluster.urls())) {
             cluster.useIds();
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String one = cluster.otherThan(leader);
             String two = cluster.names().stream()

@@ -105,7 +105,7 @@ class EveryOperationTest {
     private List<String> walk(String program) throws Exception {
         Path backup = directory.resolve("backup");
         try (RealCluster first = cluster("first", 1)) {
-            first.startReady();
+            first.startSettled();
             first.submit("A", "SET saved=1");
             first.download("A", "/api/v1/backup", backup);
         }
@@ -117,8 +117,8 @@ class EveryOperationTest {
         try (RealCluster store = cluster("store", 2, "--restore", backup.toString());
                 RealCluster groups = cluster("groups", 2, "--groups");
                 RaftNode counter = RaftNode.start(config, new Counter())) {
-            store.startReady();
-            groups.startReady();
+            store.startSettled();
+            groups.startSettled();
             counter.ready().join();
             assertThat(store.status("A").orElseThrow().get("commitIndex").getAsLong())
                     .isGreaterThan(Integer.MAX_VALUE);

@@ -20,7 +20,7 @@ class FirstStepsTest {
     @Test
     void three_nodes_elect_replicate_lose_their_leader_and_continue() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
 
             RunningProcess set = cluster.client("SET x=100");
@@ -39,9 +39,7 @@ class FirstStepsTest {
             assertThat(successor).isNotEqualTo(leader);
 
             cluster.start(leader);
-            long applied =
-                    cluster.status(successor).orElseThrow().get("appliedIndex").getAsLong();
-            cluster.awaitApplied(leader, applied);
+            cluster.awaitSettled();
             cluster.process(leader)
                     .awaitLine(
                             "the command it missed", line -> line.contains("[COMMIT]") && line.endsWith("SET y=200"));
@@ -52,8 +50,7 @@ class FirstStepsTest {
     void nothing_acknowledged_is_lost_when_all_are_killed_at_once() throws Exception {
         List<String> acknowledged = new ArrayList<>();
         try (RealCluster cluster = new RealCluster(directory, 3)) {
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
             for (int i = 0; i < 50; i++) {
                 String via = cluster.names().get(i % 3);
                 String key = "key" + i;
@@ -64,8 +61,7 @@ class FirstStepsTest {
             for (String name : cluster.names()) {
                 cluster.process(name).kill();
             }
-            cluster.startAll();
-            cluster.awaitLeader();
+            cluster.startSettled();
 
             for (String key : acknowledged) {
                 var response = cluster.submit("A", "GET " + key);

@@ -29,7 +29,7 @@ class ForwardingTest {
         // The follower must forward the write before its election timeout, even on a busy machine.
         try (RealCluster cluster = new RealCluster(directory, 3, "--election-timeout", "3s");
                 ProxyNetwork network = new ProxyNetwork(cluster)) {
-            cluster.startAll();
+            cluster.startSettled();
             String leader = cluster.awaitLeader();
             String follower = cluster.otherThan(leader);
             // Opening the channel for calls takes a response of the leader.
@@ -65,8 +65,7 @@ class ForwardingTest {
             cluster.options();
             cluster.start("C");
             assertThat(cluster.submit(leader, "SET b=1").statusCode()).isEqualTo(200);
-            cluster.awaitApplied(
-                    "C", cluster.status(leader).orElseThrow().get("commitIndex").getAsLong());
+            cluster.awaitSettled();
             cluster.pause(leader);
 
             HttpResponse<String> response = cluster.submit(cluster.otherThan(leader), "INCR n", "a key");

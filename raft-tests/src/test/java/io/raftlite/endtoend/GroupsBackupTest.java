@@ -1,7 +1,6 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ class GroupsBackupTest {
         String saved = directory.resolve("monday").toString();
         Path scheduled = directory.resolve("scheduled");
         try (RealCluster old = new RealCluster(Files.createDirectory(directory.resolve("old")), 3, "--groups")) {
-            old.startAll();
+            old.startSettled();
             done(old, "groups", "create", "accounts");
             done(old, "groups", "create", "orders", "--on", "B");
             done(old, "--group", "accounts", "set", "ann", "100");
@@ -54,10 +53,7 @@ class GroupsBackupTest {
             old.process("B").awaitLine("a backup", line -> line.contains("B/orders [SNAPSHOT] made a backup"));
         }
         try (RealCluster fresh = new RealCluster(Files.createDirectory(directory.resolve("new")), 1, "--groups")) {
-            fresh.startAll();
-            // The catalog lists a node by its address until the node has registered its name.
-            await().atMost(RunningProcess.LIMIT)
-                    .until(() -> fresh.client("groups", "-o", "json").text().contains("\"members\":[\"A\"]"));
+            fresh.startSettled();
 
             assertThat(done(fresh, "restore", saved)).contains("orders: created on A", "accounts: 1 key restored");
             assertThat(done(fresh, "restore", scheduled.toString())).contains("orders: has the keys of this backup");

@@ -180,7 +180,7 @@ class HalfFailuresTest {
         }
 
         void run() throws Exception {
-            cluster.startReady();
+            cluster.startSettled();
             for (Row row : ROWS) {
                 String title =
                         row.name + " at the " + (isLeader ? "leader" : "follower") + (hasGroups ? " of a group" : "");
@@ -338,7 +338,7 @@ class HalfFailuresTest {
                 writeMegabytes(1);
                 // A node halts if several files in a row vanish while it begins one segment. A lagging one could meet
                 // that.
-                cluster.await("the writes at " + victim, () -> RealCluster.hasCaughtUp(client, victim));
+                cluster.awaitSettled();
                 for (Path file : cluster.files(victim, ".tmp")) {
                     Files.deleteIfExists(file);
                 }

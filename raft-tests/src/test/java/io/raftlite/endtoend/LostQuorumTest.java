@@ -56,7 +56,7 @@ class LostQuorumTest {
                 cluster.join(name, survivor);
                 cluster.await(name + " to vote", () -> "voter"
                         .equals(cluster.members(survivor).get(cluster.url(name))));
-                cluster.await("the change to be complete", () -> cluster.hasStableConfiguration(survivor));
+                cluster.awaitSettled();
             }
             cluster.process(survivor).kill();
             cluster.awaitLeader();
@@ -93,15 +93,14 @@ class LostQuorumTest {
 
     /** Fills a cluster, waits until a follower has it all, and kills the others; returns that follower. */
     private static String loseTheOthers(RealCluster cluster) throws Exception {
-        cluster.startAll();
+        cluster.startSettled();
         String leader = cluster.awaitLeader();
         for (int i = 0; i < KEYS; i++) {
             HttpResponse<String> response = cluster.submit(leader, "SET key" + i + "=value" + i);
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         }
         String survivor = cluster.otherThan(leader);
-        long committed = cluster.status(leader).orElseThrow().get("commitIndex").getAsLong();
-        cluster.awaitApplied(survivor, committed);
+        cluster.awaitSettled();
         for (String name : cluster.names()) {
             if (!name.equals(survivor)) {
                 cluster.process(name).kill();

@@ -72,8 +72,7 @@ final class NemesisRun {
     }
 
     private void run(RealCluster cluster, ProcessNemesis nemesis) throws Exception {
-        cluster.startAll();
-        cluster.awaitLeader();
+        cluster.startSettled();
         try (RecordedLoad load = new RecordedLoad()) {
             try {
                 startClients(cluster, load);

@@ -54,7 +54,7 @@ class OtherClientsTest {
 
     /** Starts the node, saves the document that it serves, and returns its address. */
     private String start(RealCluster cluster) throws IOException, InterruptedException {
-        cluster.startAll();
+        cluster.startSettled();
         cluster.download(cluster.awaitLeader(), "/openapi.json", directory.resolve("openapi.json"));
         return cluster.url("A");
     }

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.raftlite.client.ClusterStatus;
 import io.raftlite.client.DataCheck;
-import io.raftlite.client.NodeStatus;
 import io.raftlite.client.RaftClient;
 import io.raftlite.node.NodeConfig;
 import io.raftlite.ports.FreePorts;
@@ -184,15 +182,16 @@ public final class RealCluster implements AutoCloseable {
         return names().stream().map(this::url).collect(Collectors.joining(","));
     }
 
+    /** Starts all nodes, and returns the first at once. Most tests need {@link #startSettled} instead. */
     RunningProcess startAll() {
         names().forEach(this::start);
         return processes.firstEntry().getValue();
     }
 
-    /** Starts all nodes, and waits until they are ready. */
-    void startReady() {
+    /** Starts all nodes, and waits until the cluster {@linkplain #awaitSettled has settled}. */
+    void startSettled() {
         startAll();
-        names().forEach(this::awaitReady);
+        awaitSettled(names());
     }
 
     /** Starts a node with the same line as the first time, unless {@link #options} were given since. */
@@ -453,16 +452,6 @@ public final class RealCluster implements AutoCloseable {
         return response.statusCode() == 200 ? response.body() : "";
     }
 
-    /** Returns whether a node's configuration is committed, with no membership change in progress. */
-    boolean hasStableConfiguration(String name) {
-        return status(name)
-                .filter(status -> status.get("configurationIndex").getAsLong()
-                        <= status.get("commitIndex").getAsLong())
-                .filter(status -> !members(name).containsValue("leaving")
-                        && !members(name).containsValue("joining"))
-                .isPresent();
-    }
-
     /** Returns the kinds of the members by their URL, as a node sees them. */
     Map<String, String> members(String name) {
         TreeMap<String, String> kinds = new TreeMap<>();
@@ -471,6 +460,35 @@ public final class RealCluster implements AutoCloseable {
                         member.getAsJsonObject().get("url").getAsString(),
                         member.getAsJsonObject().get("kind").getAsString())));
         return kinds;
+    }
+
+    /**
+     * Waits until the running nodes have nothing left to do by themselves, so that a test may act on any of them. In each group:
+     *
+     * <ul>
+     *   <li>they are members, follow one leader, and are ready or drained;
+     *   <li>they have applied all that was committed before this call;
+     *   <li>they know the latest configuration as committed, no member joins or leaves, and they are bound to their disks.
+     * </ul>
+     *
+     * <p>With a catalog, they have also registered there and deleted their leftovers, each standby has every group, and no group is
+     * being created or moved. The balancer may still transfer leaderships. The nodes must respond without TLS and tokens.
+     */
+    void awaitSettled() {
+        awaitSettled(pids().keySet().stream().sorted().toList());
+    }
+
+    private void awaitSettled(List<String> running) {
+        assertThat(running).as(this::logs).isNotEmpty();
+        SettledCheck check = new SettledCheck(this);
+        try {
+            Awaitility.await()
+                    .atMost(RunningProcess.LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> check.passes(running));
+        } catch (ConditionTimeoutException inVain) {
+            throw new AssertionError("not settled: " + check.reason() + "; the nodes said:\n" + logs(), inVain);
+        }
     }
 
     /** Waits for a leader that all running nodes agree on, and returns its name. */
@@ -521,13 +539,6 @@ public final class RealCluster implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .until(() -> group.admin().checkData(), found -> found.compared() == members);
         assertThat(check.differing()).isEmpty();
-    }
-
-    /** Returns whether a member has applied all that the leader of its group has committed. */
-    static boolean hasCaughtUp(RaftClient group, String member) {
-        ClusterStatus status = group.admin().status();
-        long committed = status.leader().map(NodeStatus::commitIndex).orElse(Long.MAX_VALUE);
-        return status.nodes().stream().anyMatch(node -> node.id().equals(member) && node.appliedIndex() >= committed);
     }
 
     /** Waits until {@code name} has applied at least {@code index}. */

@@ -116,7 +116,7 @@ class RepairTest {
     private void start(boolean groups) throws InterruptedException {
         hasGroups = groups;
         cluster = groups ? new RealCluster(directory, 3, "--groups") : new RealCluster(directory, 3);
-        cluster.startReady();
+        cluster.startSettled();
         RaftClient client = cluster.javaClient();
         for (String group : groups ? GROUPS : List.<String>of()) {
             cluster.requireClient("groups", "create", group);
@@ -143,11 +143,10 @@ class RepairTest {
                         .findAny()
                         .orElseThrow()
                         .id());
-        long index = 0;
         for (int i = 0; i < 20; i++) {
-            index = first.set("mark", MARK + copies).join().index();
+            first.set("mark", MARK + copies).join();
         }
-        awaitApplied(name, index);
+        cluster.awaitSettled();
         cluster.process(name).kill();
 
         if (harm == Harm.DAMAGED_BYTE) {
@@ -169,14 +168,6 @@ class RepairTest {
         }
         cluster.start(name);
         return name;
-    }
-
-    private void awaitApplied(String name, long index) {
-        String path =
-                (hasGroups ? "/groups/" + GROUPS.get(0) : "") + "/api/v1/kv/mark?consistency=stale&minIndex=" + index;
-        cluster.await("the writes at " + name, () -> cluster.get(name, path, Duration.ofSeconds(5))
-                .filter(response -> response.statusCode() == 200)
-                .isPresent());
     }
 
     /** Changes one byte of a record that later ones follow. With groups, a start and a stop first move it from the shared log to its group. */

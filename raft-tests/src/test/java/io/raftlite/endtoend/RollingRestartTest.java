@@ -44,9 +44,8 @@ class RollingRestartTest {
         // Nodes wait half an election timeout for a former leader's last responses, and this machine may be busy.
         all.addAll(List.of("--election-timeout", "2s"));
         cluster = new RealCluster(directory, 3, all.toArray(String[]::new));
-        cluster.startAll();
+        cluster.startSettled();
         nodes = cluster.names().stream().map(cluster::url).map(URI::create).toList();
-        RestartLoad.awaitReady(nodes);
     }
 
     private void restartAll() throws InterruptedException {

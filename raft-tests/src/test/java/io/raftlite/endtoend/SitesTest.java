@@ -49,14 +49,11 @@ class SitesTest {
             createAndWrite(client, "early");
             createAndWrite(client, "deleted");
             start("S", "--groups", "--standby");
-            awaitStandby(client, "early", "deleted");
+            cluster.awaitSettled();
             createAndWrite(client, "late");
             assertThat(client.admin().deleteGroup("deleted", RunningProcess.LIMIT))
                     .isTrue();
-            awaitStandby(client, "late");
-            cluster.await(
-                    "the leftovers to go",
-                    () -> client.admin().listGroups().leftovers().isEmpty());
+            cluster.awaitSettled();
             assertThat(client.admin().listGroups().all()).allSatisfy(group -> {
                 assertThat(group.members()).extracting(Groups.Node::id).isEqualTo(REGION);
                 assertThat(group.standbys()).extracting(Groups.Node::id).containsExactly("S");
@@ -89,7 +86,7 @@ class SitesTest {
         returnAsTheManualSays();
 
         try (RaftClient client = connect("A")) {
-            awaitStandby(client, "early", "late", "new");
+            cluster.awaitSettled();
             assertThat(client.group("late").get("key").join()).contains("again");
             assertThat(client.admin().listGroups().all()).hasSize(4).allSatisfy(group -> assertThat(group.members())
                     .extracting(Groups.Node::id)
@@ -108,8 +105,7 @@ class SitesTest {
         try (RaftClient client = connect("A")) {
             start("B");
             client.set("key", "seen by all").join();
-            cluster.awaitApplied(
-                    "B", cluster.status("A").orElseThrow().get("commitIndex").getAsLong());
+            cluster.awaitSettled();
             cluster.process("B").kill();
             client.set("key", "missed by B").join();
         }
@@ -139,7 +135,7 @@ class SitesTest {
             client.admin().drain("C", RunningProcess.LIMIT);
             // So all entries share one link.
             client.admin().drain("B", RunningProcess.LIMIT);
-            groups.forEach(name -> cluster.await("C to serve " + name, () -> isCurrent(client, name, "C")));
+            cluster.awaitSettled();
             network.limit("C", 50_000);
             for (String name : groups) {
                 try (RaftClient group = client.group(name)) {
@@ -152,7 +148,7 @@ class SitesTest {
 
             client.admin().undrain("C");
 
-            groups.forEach(name -> cluster.await("C to catch up in " + name, () -> isCurrent(client, name, "C")));
+            cluster.awaitSettled();
             assertThat(cluster.process("C").lines().stream()
                             .skip(before)
                             .dropWhile(line -> !line.contains("hands over") && !line.contains("could not take over")))
@@ -219,19 +215,6 @@ class SitesTest {
                 .isTrue();
         try (RaftClient group = client.group(name)) {
             group.set("key", name).join();
-        }
-    }
-
-    /** Waits until the standby has applied all that the leaders of these groups have committed. */
-    private void awaitStandby(RaftClient client, String... groups) {
-        for (String name : groups) {
-            cluster.await("the standby to catch up in " + name, () -> isCurrent(client, name, "S"));
-        }
-    }
-
-    private static boolean isCurrent(RaftClient client, String name, String id) {
-        try (RaftClient group = client.group(name)) {
-            return RealCluster.hasCaughtUp(group, id);
         }
     }
 

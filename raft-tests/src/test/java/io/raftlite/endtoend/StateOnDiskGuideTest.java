@@ -67,7 +67,7 @@ class StateOnDiskGuideTest {
     @ParameterizedTest
     @ValueSource(strings = {SQLITE, ROCKSDB})
     void a_member_joins_and_the_tools_work(String machine) throws Exception {
-        cluster.running(banks.node(machine)).startReady();
+        cluster.running(banks.node(machine)).startSettled();
         try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             cluster.join("D", "A");
@@ -96,7 +96,7 @@ class StateOnDiskGuideTest {
     @Tag("long")
     @Test
     void the_last_member_is_recovered_with_its_database_and_another_joins_it() throws Exception {
-        cluster.running(banks.node(SQLITE)).startReady();
+        cluster.running(banks.node(SQLITE)).startSettled();
         try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {
             load.awaitTransfers(1_000);
             load.stopAndAudit();
@@ -126,7 +126,7 @@ class StateOnDiskGuideTest {
     @Tag("long")
     @Test
     void a_bank_in_memory_moves_to_sqlite_under_load_and_reads_its_old_backup() throws Exception {
-        cluster.running(banks.node(IN_MEMORY)).startReady();
+        cluster.running(banks.node(IN_MEMORY)).startSettled();
         bank.submit(new Deposit("ann", 0)).join();
         cluster.javaClient().admin().transfer("A");
         try (BankLoad load = BankLoad.paced(cluster.javaClient(), 1)) {

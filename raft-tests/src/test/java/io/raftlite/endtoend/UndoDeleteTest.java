@@ -41,7 +41,7 @@ class UndoDeleteTest {
     void deleteOrders() throws Exception {
         cluster = new RealCluster(directory, 3, "--groups");
         cluster.useIds();
-        cluster.startAll();
+        cluster.startSettled();
         List<Integer> ports =
                 new ArrayList<>(cluster.names().stream().map(cluster::port).toList());
         ports.addAll(FreePorts.find(1));

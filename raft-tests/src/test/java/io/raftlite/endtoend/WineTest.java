@@ -193,7 +193,7 @@ class WineTest {
         Banks banks = new Banks(directory);
         try (RealCluster cluster = banks.cluster().running(banks.node(machine, wine::java))) {
             var bank = Banks.bank(cluster.javaClient());
-            cluster.startReady();
+            cluster.startSettled();
             try (BankLoad load = new BankLoad(cluster.javaClient(), 1)) {
                 load.awaitTransfers(1_000);
                 load.stopAndAudit();

@@ -15,12 +15,9 @@ final class WipedMajority {
     /** Starts the cluster, and writes the old data. */
     WipedMajority(RealCluster cluster) throws Exception {
         this.cluster = cluster;
-        cluster.startAll();
-        cluster.awaitLeader();
+        cluster.startSettled();
         assertThat(cluster.submit("A", "SET old=1").statusCode()).isEqualTo(200);
-        cluster.await(
-                "the members to be bound",
-                () -> cluster.hasStableConfiguration("C") && number("C", "configurationIndex") > 0);
+        cluster.awaitSettled();
         assertThat(cluster.value("C", "old")).isEqualTo("1");
     }
 
@@ -42,9 +39,7 @@ final class WipedMajority {
         for (int i = 0; i <= oldIndex; i++) {
             assertThat(cluster.submit("A", "SET new=" + i).statusCode()).isEqualTo(200);
         }
-        cluster.await(
-                "a first configuration",
-                () -> cluster.hasStableConfiguration("A") && number("A", "configurationIndex") > 0);
+        cluster.awaitSettled();
         String add =
                 "{\"change\":\"add\",\"id\":\"http://127.0.0.1:%1$d\",\"url\":\"http://127.0.0.1:%1$d\",\"voter\":false}";
         assertThat(cluster.post("A", "/api/v1/members", add.formatted(FreePorts.next()))

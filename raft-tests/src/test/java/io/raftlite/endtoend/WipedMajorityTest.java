@@ -58,7 +58,7 @@ class WipedMajorityTest {
             cluster.process("C").kill();
             cluster.wipe("C");
             cluster.start("C");
-            cluster.awaitApplied("C", loss.number("A", "commitIndex"));
+            cluster.awaitSettled();
             assertThat(loss.number("C", "logId")).isEqualTo(loss.number("A", "logId"));
         }
     }

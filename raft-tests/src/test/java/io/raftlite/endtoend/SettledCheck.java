@@ -1,0 +1,179 @@
+package io.raftlite.endtoend;
+
+import com.google.gson.JsonParser;
+import io.raftlite.protocol.CatalogResponse;
+import io.raftlite.protocol.GroupNode;
+import io.raftlite.protocol.GroupsResponse;
+import io.raftlite.protocol.LeaderInfo;
+import io.raftlite.protocol.MemberInfo;
+import io.raftlite.protocol.RecordJson;
+import io.raftlite.protocol.StatusResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Decides whether a cluster has settled, for one call of {@link RealCluster#awaitSettled}. It only reads, so it changes no index. */
+final class SettledCheck {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Ends a check at the first thing that has not settled. */
+    private static final class UnsettledException extends Exception {
+        UnsettledException(String reason) {
+            super(reason, null, false, false);
+        }
+    }
+
+    private final RealCluster cluster;
+
+    /** The first commit index that was seen, by the path of its group. Under load, no follower might ever have the latest one. */
+    private final Map<String, Long> committed = new HashMap<>();
+
+    private String reason = "no check has ended";
+
+    SettledCheck(RealCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns why the last check has failed. */
+    String reason() {
+        return reason;
+    }
+
+    boolean passes(List<String> running) {
+        try {
+            check(running);
+            return true;
+        } catch (UnsettledException unsettled) {
+            reason = String.valueOf(unsettled.getMessage());
+            return false;
+        }
+    }
+
+    private void check(List<String> running) throws UnsettledException {
+        // A node with groups has a status only for each group.
+        if (find(running.get(0), StatusResponse.PATH, StatusResponse.class).isPresent()) {
+            checkGroup("", running, Set.of());
+            return;
+        }
+        Map<String, Boolean> isStandby = new TreeMap<>();
+        Map<String, List<String>> hosts = new TreeMap<>();
+        List<String> withCatalog = new ArrayList<>();
+        for (String node : running) {
+            GroupsResponse response = read(node, GroupsResponse.DETAILS, GroupsResponse.class);
+            require(!response.groups().isEmpty(), node + " runs no group");
+            // A node that has joined may have another id as a member than in this response.
+            String firstGroup = "/groups/" + response.groups().get(0).name();
+            isStandby.put(
+                    read(node, firstGroup + StatusResponse.PATH, StatusResponse.class)
+                            .id(),
+                    response.details()
+                            .filter(GroupsResponse.NodeDetails::standby)
+                            .isPresent());
+            response.groups().stream().filter(group -> !group.orphan()).forEach(group -> hosts.computeIfAbsent(
+                            group.name(), first -> new ArrayList<>())
+                    .add(node));
+            if (response.catalogIndex().isPresent()) {
+                withCatalog.add(node);
+            }
+        }
+        for (Map.Entry<String, List<String>> group : hosts.entrySet()) {
+            checkGroup("/groups/" + group.getKey(), group.getValue(), isStandby.keySet());
+        }
+        for (String node : withCatalog) {
+            checkCatalog(read(node, CatalogResponse.PATH, CatalogResponse.class), isStandby, hosts.keySet());
+        }
+    }
+
+    /**
+     * @param hosts the nodes that run the group
+     * @param runningIds the ids of all running nodes, of which some may not have started the group yet
+     */
+    private void checkGroup(String path, List<String> hosts, Set<String> runningIds) throws UnsettledException {
+        Map<String, StatusResponse> statuses = new TreeMap<>();
+        for (String node : hosts) {
+            StatusResponse status = read(node, path + StatusResponse.PATH, StatusResponse.class);
+            statuses.put(status.id(), status);
+        }
+        StatusResponse leader = statuses.values().stream()
+                .filter(status -> status.role().equals("leader"))
+                .findFirst()
+                .orElseThrow(() -> new UnsettledException("no leader" + path));
+        for (MemberInfo member : leader.members()) {
+            String name = member.name();
+            boolean runs = statuses.containsKey(member.id());
+            require(runs || !runningIds.contains(member.id()), name + " has not started");
+            require(Set.of("voter", "learner").contains(member.kind()), name + " is " + member.kind());
+            require(!runs || member.incarnation().orElse(1) != 0, name + " is not bound to its disk");
+        }
+        // A leader that is not ready may not have committed the entries of earlier terms yet.
+        requireReady(leader);
+        long index = committed.computeIfAbsent(path, first -> leader.commitIndex());
+        for (StatusResponse status : statuses.values()) {
+            checkMember(status, leader, index);
+        }
+    }
+
+    private static void checkMember(StatusResponse status, StatusResponse leader, long index)
+            throws UnsettledException {
+        String name = status.name();
+        require(leader.members().stream().anyMatch(member -> member.id().equals(status.id())), name + " is no member");
+        require(
+                status.term() == leader.term()
+                        && status.leader().map(LeaderInfo::id).equals(Optional.of(leader.id())),
+                name + " does not follow " + leader.name());
+        require(
+                status.hasSettledMembers() && status.configurationIndex() == leader.configurationIndex(),
+                name + " does not know the latest configuration as committed");
+        require(status.appliedIndex() >= index, name + " has not applied index " + index);
+        requireReady(status);
+    }
+
+    private static void requireReady(StatusResponse status) throws UnsettledException {
+        require(
+                status.unready().isEmpty() || status.drained(),
+                status.name() + " is not ready: " + status.unready().orElse(""));
+    }
+
+    /** @param isStandby for the id of each running node, whether it was started as a standby */
+    private static void checkCatalog(CatalogResponse catalog, Map<String, Boolean> isStandby, Set<String> runningGroups)
+            throws UnsettledException {
+        for (Map.Entry<String, Boolean> running : isStandby.entrySet()) {
+            String id = running.getKey();
+            Optional<GroupNode> node = catalog.nodes().stream()
+                    .filter(listed -> listed.id().equals(id))
+                    .findAny();
+            require(node.flatMap(GroupNode::fixedGroups).isPresent(), id + " has not registered in the catalog");
+            for (CatalogResponse.Group group : catalog.groups()) {
+                String name = group.name();
+                require(group.founded() && group.move().isEmpty(), name + " is being created or moved");
+                require(!group.has(id) || runningGroups.contains(name), id + " has not started " + name);
+                require(!running.getValue() || group.has(id), "the standby " + id + " has no copy of " + name);
+            }
+        }
+        for (CatalogResponse.Leftover leftover : catalog.leftovers()) {
+            require(!isStandby.containsKey(leftover.node().id()), leftover + " is not deleted");
+        }
+    }
+
+    private <T extends Record> T read(String node, String path, Class<T> type) throws UnsettledException {
+        return find(node, path, type).orElseThrow(() -> new UnsettledException(node + " does not serve " + path));
+    }
+
+    private <T extends Record> Optional<T> find(String node, String path, Class<T> type) {
+        return cluster.get(node, path, TIMEOUT)
+                .filter(response -> response.statusCode() == 200)
+                .map(response -> RecordJson.read(
+                        type, JsonParser.parseString(response.body()).getAsJsonObject()));
+    }
+
+    private static void require(boolean condition, String reason) throws UnsettledException {
+        if (!condition) {
+            throw new UnsettledException(reason);
+        }
+    }
+}
