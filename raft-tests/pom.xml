@@ -195,6 +195,10 @@
                         <id>tagged</id>
                         <configuration>
                             <forkCount>${tests.clusters}</forkCount>
+                            <systemPropertyVariables>
+                                <!-- A command line that runs in this JVM must not inherit a connection from the one before. -->
+                                <http.keepAlive>false</http.keepAlive>
+                            </systemPropertyVariables>
                         </configuration>
                     </execution>
                 </executions>

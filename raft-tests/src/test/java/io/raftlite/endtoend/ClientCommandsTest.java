@@ -58,7 +58,7 @@ class ClientCommandsTest {
             cluster.process(old).kill();
             cluster.forget(old);
 
-            RunningProcess unsure = cluster.client("members", "remove", cluster.url("D"));
+            ClientRun unsure = cluster.client("members", "remove", cluster.url("D"));
             assertThat(unsure.exitCode()).isEqualTo(2);
             assertThat(unsure.text()).contains("--yes");
             cluster.awaitSettled();
@@ -90,9 +90,9 @@ class ClientCommandsTest {
     }
 
     private static String done(RealCluster cluster, String... arguments) throws InterruptedException {
-        RunningProcess process = cluster.client(arguments);
-        assertThat(process.exitCode()).as(process.text()).isZero();
-        return process.text();
+        ClientRun client = cluster.client(arguments);
+        assertThat(client.exitCode()).as(client.text()).isZero();
+        return client.text();
     }
 
     /** Like an installation in a folder with a blank in its name, a link on the path, and a plain shell. */
@@ -215,7 +215,7 @@ class ClientCommandsTest {
                         .isEqualTo(200);
             }
             assertThat(done(cluster, "backup", file.toString())).contains("bytes, sha-256");
-            RunningProcess again = cluster.client("backup", file.toString());
+            ClientRun again = cluster.client("backup", file.toString());
             assertThat(again.exitCode()).isEqualTo(2);
             assertThat(again.text()).contains("exists", "--force");
         }
@@ -227,7 +227,7 @@ class ClientCommandsTest {
             for (String name : cluster.names()) {
                 assertThat(cluster.value(name, "key" + (KEYS - 1))).isEqualTo("value" + (KEYS - 1));
             }
-            RunningProcess again = cluster.client("restore", file.toString());
+            ClientRun again = cluster.client("restore", file.toString());
             assertThat(again.exitCode()).as(again.text()).isEqualTo(5);
             assertThat(done(cluster, "restore", file.toString(), "--force", "--yes"))
                     .contains(KEYS + " keys restored");

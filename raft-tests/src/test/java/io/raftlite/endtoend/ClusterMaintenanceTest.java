@@ -116,7 +116,7 @@ class ClusterMaintenanceTest {
             // The procedure of earlier releases still works.
             // With this election timeout, a node that was refused holds a request for six seconds.
             for (String change : List.of("remove", "add")) {
-                RunningProcess client = cluster.client("members", change, url, "--yes", "--timeout", "60s");
+                ClientRun client = cluster.client("members", change, url, "--yes", "--timeout", "60s");
                 assertThat(client.exitCode()).as(client.text()).isZero();
             }
 

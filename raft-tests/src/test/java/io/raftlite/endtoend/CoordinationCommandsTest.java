@@ -46,13 +46,13 @@ class CoordinationCommandsTest {
                 "echo token $RAFT_LOCK_TOKEN; while [ ! -e " + mark + " ]; do sleep 0.1; done; exit 7");
         first.awaitLine("the command to run", line -> line.matches("token \\d+"));
 
-        RunningProcess second = cluster.client("lock", "jobs/a", "--wait", "100ms", "--", "echo", "never");
+        ClientRun second = cluster.client("lock", "jobs/a", "--wait", "100ms", "--", "echo", "never");
         assertThat(second.exitCode()).as(second.text()).isEqualTo(1);
         assertThat(second.text()).doesNotContain("never");
         Files.createFile(mark);
 
         assertThat(first.awaitExit(LIMIT)).as(first.text()).isEqualTo(7);
-        RunningProcess third = cluster.client("lock", "jobs/a", "--", "echo", "-e", "mine");
+        ClientRun third = cluster.client("lock", "jobs/a", "--", "echo", "-e", "mine");
         assertThat(third.exitCode()).as(third.text()).isZero();
         assertThat(third.text()).contains("mine");
     }
@@ -78,7 +78,7 @@ class CoordinationCommandsTest {
 
         first.terminate();
 
-        RunningProcess second = cluster.client("lock", name, "--wait", "30s", "--", "echo", "mine");
+        ClientRun second = cluster.client("lock", name, "--wait", "30s", "--", "echo", "mine");
         assertThat(second.exitCode()).as(second.text()).isZero();
         assertThat(first.text()).doesNotContain("bug");
     }
@@ -111,7 +111,7 @@ class CoordinationCommandsTest {
         RunningProcess second = cluster.beginClient("scan", "p/", "--watch", "--from", position);
         second.awaitLine("the last change", "p/b=2"::equals);
         second.kill();
-        RunningProcess other = cluster.client("scan", "p/", "--watch", "--from", "1-0a1b2c3d");
+        ClientRun other = cluster.client("scan", "p/", "--watch", "--from", "1-0a1b2c3d");
 
         assertThat(second.text()).doesNotContain("p/a");
         assertThat(other.exitCode()).isNotZero();

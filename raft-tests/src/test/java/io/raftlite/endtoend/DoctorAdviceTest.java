@@ -1,10 +1,12 @@
 package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -53,23 +55,23 @@ class DoctorAdviceTest {
     }
 
     private String run(String words) throws InterruptedException {
-        RunningProcess client = cluster.client((words.replace(" --yes", "") + " --yes").split(" "));
+        ClientRun client = cluster.client((words.replace(" --yes", "") + " --yes").split(" "));
         assertThat(client.exitCode()).as(words + ": " + client.text()).isZero();
         return client.text();
     }
 
     /** Returns the output of {@code doctor} once it contains this text and reports this many problems. */
-    private String doctor(String words, int problems) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + RunningProcess.LIMIT.toNanos();
-        while (true) {
-            String text = cluster.client("doctor").text();
-            boolean isExpected = text.contains(words)
-                    && text.lines().filter(line -> line.startsWith("problem: ")).count() == problems;
-            if (isExpected) {
-                return text;
-            }
-            assertThat(deadlineNanos - System.nanoTime()).as(text).isPositive();
-        }
+    private String doctor(String words, int problems) {
+        return await().atMost(RunningProcess.LIMIT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(500))
+                .until(
+                        () -> cluster.client("doctor").text(),
+                        text -> text.contains(words)
+                                && text.lines()
+                                                .filter(line -> line.startsWith("problem: "))
+                                                .count()
+                                        == problems);
     }
 
     private void followAdvice(String advice) throws Exception {

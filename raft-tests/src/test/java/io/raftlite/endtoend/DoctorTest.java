@@ -66,7 +66,7 @@ class DoctorTest {
                     .filter(name -> !name.equals(leader) && !name.equals(one))
                     .findFirst()
                     .orElseThrow();
-            RunningProcess healthy = cluster.client("doctor");
+            ClientRun healthy = cluster.client("doctor");
             assertThat(healthy.exitCode()).as(healthy.text()).isZero();
             assertThat(healthy.text()).contains("healthy: 3 nodes examined");
 

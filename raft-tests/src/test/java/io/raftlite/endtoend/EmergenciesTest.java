@@ -132,7 +132,7 @@ class EmergenciesTest {
         destroy(LOST);
         String chosen = done("backup --verify " + BACKUPS);
         assertThat(run("recover --lost A,B,C").text()).contains("--yes");
-        RunningProcess recovery = run("recover --lost A,B,C --yes");
+        ClientRun recovery = run("recover --lost A,B,C --yes");
         assertThat(recovery.text())
                 .contains("restart D, E")
                 .contains(LOST_GROUPS.stream().map(group -> group + " is LOST").toList());
@@ -162,7 +162,7 @@ class EmergenciesTest {
         startAll();
 
         // No group has returned to B since it was lost.
-        RunningProcess incomplete = run("restore backups/B");
+        ClientRun incomplete = run("restore backups/B");
         assertThat(incomplete.exitCode()).as(incomplete.text()).isEqualTo(2);
         assertThat(incomplete.text()).contains("add the directory of the node", "nothing was done");
         assertThat(done("restore " + BACKUPS)).contains("restored 20 of 20 groups", "the cluster tolerates");
@@ -230,7 +230,7 @@ class EmergenciesTest {
     /** Adds the voters that the doctor asks for, until it finds no problem. */
     private void awaitHealthy() {
         await().atMost(RunningProcess.LIMIT.multipliedBy(4)).untilAsserted(() -> {
-            RunningProcess doctor = run("doctor");
+            ClientRun doctor = run("doctor");
             Matcher advice = ADD_VOTER.matcher(doctor.text());
             while (advice.find()) {
                 run(advice.group(1));
@@ -281,17 +281,22 @@ class EmergenciesTest {
     }
 
     private RunningProcess tool(String line) throws InterruptedException {
-        RunningProcess process = run(Jars.nodeCommand(), line);
-        assertThat(process.exitCode()).as(process.text()).isZero();
-        return process;
+        List<String> command = Jars.nodeCommand();
+        command.addAll(List.of(line.split(" ", -1)));
+        try (RunningProcess process = RunningProcess.start(directory, command)) {
+            assertThat(process.awaitExit(RunningProcess.LIMIT.multipliedBy(2)))
+                    .as(process::text)
+                    .isZero();
+            return process;
+        }
     }
 
     private String done(String line) throws InterruptedException {
-        RunningProcess process = run(line);
-        assertThat(process.exitCode())
-                .as(() -> line + "\n" + process.text() + "\n" + warnings())
+        ClientRun client = run(line);
+        assertThat(client.exitCode())
+                .as(() -> line + "\n" + client.text() + "\n" + warnings())
                 .isZero();
-        return process.text();
+        return client.text();
     }
 
     private String warnings() {
@@ -301,17 +306,9 @@ class EmergenciesTest {
                 .collect(Collectors.joining("\n"));
     }
 
-    private RunningProcess run(String line) throws InterruptedException {
-        List<String> command = Jars.clientCommand();
-        command.addAll(List.of("-e", NODES.stream().map(this::url).collect(Collectors.joining(","))));
-        return run(command, "--timeout 50s --tls-ca certs/ca.pem --token-file token " + line);
-    }
-
-    private RunningProcess run(List<String> command, String line) throws InterruptedException {
-        command.addAll(List.of(line.split(" ", -1)));
-        try (RunningProcess process = RunningProcess.start(directory, command)) {
-            process.awaitExit(RunningProcess.LIMIT.multipliedBy(2));
-            return process;
-        }
+    private ClientRun run(String line) throws InterruptedException {
+        String endpoints = NODES.stream().map(this::url).collect(Collectors.joining(","));
+        String words = "-e " + endpoints + " --timeout 50s --tls-ca certs/ca.pem --token-file token " + line;
+        return ClientRun.of(directory, List.of(words.split(" ", -1)), Map.of());
     }
 }

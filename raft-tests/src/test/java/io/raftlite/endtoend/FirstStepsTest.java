@@ -23,7 +23,7 @@ class FirstStepsTest {
             cluster.startSettled();
             String leader = cluster.awaitLeader();
 
-            RunningProcess set = cluster.client("SET x=100");
+            ClientRun set = cluster.client("SET x=100");
             assertThat(set.text()).isEqualTo("OK");
             assertThat(cluster.client("get", "x").text()).isEqualTo("100");
             for (String name : cluster.names()) {

@@ -59,7 +59,7 @@ class GroupsBackupTest {
             assertThat(done(fresh, "restore", scheduled.toString())).contains("orders: has the keys of this backup");
 
             done(fresh, "--group", "accounts", "set", "ann", "80");
-            RunningProcess again = fresh.client("restore", saved);
+            ClientRun again = fresh.client("restore", saved);
             assertThat(again.exitCode()).as(again.text()).isEqualTo(5);
             assertThat(again.text()).contains("1 of 2 groups failed: accounts");
             Files.delete(Path.of(saved, "orders.raft"));
@@ -69,9 +69,9 @@ class GroupsBackupTest {
     }
 
     private static String done(RealCluster cluster, String... arguments) throws InterruptedException {
-        RunningProcess process = cluster.client(
+        ClientRun client = cluster.client(
                 Stream.concat(Stream.of("--timeout=50s"), Stream.of(arguments)).toArray(String[]::new));
-        assertThat(process.exitCode()).as(process.text()).isZero();
-        return process.text();
+        assertThat(client.exitCode()).as(client.text()).isZero();
+        return client.text();
     }
 }

@@ -11,7 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,8 +62,8 @@ class GroupsGuideTest {
 
             accounts.increment("ann", -20).join();
             orders.set("1", "sent").join();
-            RunningProcess doctor = client(List.of("doctor"));
-            assertThat(doctor.awaitExit(RunningProcess.LIMIT)).as(doctor.text()).isOne();
+            ClientRun doctor = client(List.of("doctor"));
+            assertThat(doctor.exitCode()).as(doctor.text()).isOne();
             assertThat(doctor.text()).containsOnlyOnce("problem: ").contains("it is a member of 2 groups");
             nodes.put(killed, programs.run("Shop", killed));
             assertThat(accounts.get("ann").join()).contains("80");
@@ -97,12 +97,12 @@ class GroupsGuideTest {
         run(List.of("members", "remove", "D", "--yes"), Optional.empty());
         List<String> remove = List.of("members", "remove", "C", "--yes");
 
-        RunningProcess removal = client(remove);
+        ClientRun removal = client(remove);
 
-        assertThat(removal.awaitExit(RunningProcess.LIMIT)).as(removal.text()).isZero();
+        assertThat(removal.exitCode()).as(removal.text()).isZero();
         assertThat(removal.text()).contains("left with 2 voters, and tolerating 0 failures: carts, _catalog");
-        RunningProcess again = client(remove);
-        assertThat(again.awaitExit(Duration.ofSeconds(60))).isEqualTo(5);
+        ClientRun again = client(remove);
+        assertThat(again.exitCode()).isEqualTo(5);
         assertThat(again.text()).startsWith("error: C is no member of any group; nothing was done");
     }
 
@@ -175,17 +175,16 @@ class GroupsGuideTest {
         }
     }
 
-    private RunningProcess client(List<String> words) {
-        List<String> command = Jars.clientCommand();
-        command.add("--timeout=50s");
-        command.addAll(words);
+    private ClientRun client(List<String> words) throws InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("--timeout=50s"));
+        arguments.addAll(words);
         String endpoints = String.join(
                 ",",
                 ports.stream()
                         .limit(Counters.IDS.size())
                         .map(port -> "http://localhost:" + port)
                         .toList());
-        return RunningProcess.start(directory, command, Map.of("RAFT_ENDPOINTS", endpoints));
+        return ClientRun.of(directory, arguments, Map.of("RAFT_ENDPOINTS", endpoints));
     }
 
     private void run(Readme guide) throws InterruptedException {
@@ -197,10 +196,8 @@ class GroupsGuideTest {
     }
 
     private void run(List<String> words, Optional<String> prints) throws InterruptedException {
-        RunningProcess client = client(words);
-        assertThat(client.awaitExit(Duration.ofSeconds(60)))
-                .as("%s: %s", words, client.text())
-                .isZero();
+        ClientRun client = client(words);
+        assertThat(client.exitCode()).as("%s: %s", words, client.text()).isZero();
         prints.ifPresent(text -> assertThat(client.text()).isEqualTo(text));
     }
 }

@@ -158,8 +158,8 @@ class GrowAndShrinkTest {
     }
 
     private String run(String... arguments) throws InterruptedException {
-        RunningProcess command = cluster.beginClient(arguments);
-        assertThat(command.awaitExit(WAIT)).as(command.text()).isZero();
+        ClientRun command = cluster.client(arguments);
+        assertThat(command.exitCode()).as(command.text()).isZero();
         return command.text();
     }
 

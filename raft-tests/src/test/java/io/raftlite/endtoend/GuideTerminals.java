@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +38,9 @@ final class GuideTerminals implements AutoCloseable {
     /** On a busy machine, this remark takes the place of the last words of the verdict. */
     private static final Pattern SLOW = Pattern.compile(", and commands were slow at .*");
 
+    /** The pages use the default timeout of ten seconds, which a busy machine may need just to connect by TLS. */
+    private static final List<String> TIMEOUT = List.of("--timeout", "60s");
+
     private final Path directory;
     private final List<Integer> ports = FreePorts.find(4);
     private final Map<String, String> environment = new TreeMap<>();
@@ -49,8 +53,7 @@ final class GuideTerminals implements AutoCloseable {
         Path programs = Files.createDirectory(directory.resolve("bin"));
         program(programs.resolve("raft-node"), Jars.nodeCommand());
         List<String> client = Jars.clientCommand();
-        // The pages use the default timeout of ten seconds, which a busy machine may need just to connect by TLS.
-        client.addAll(List.of("--timeout", "60s"));
+        client.addAll(TIMEOUT);
         program(programs.resolve("raft-client"), client);
         environment.put("PATH", programs + ":" + System.getenv("PATH"));
         environment.put(
@@ -152,14 +155,26 @@ final class GuideTerminals implements AutoCloseable {
     }
 
     private void run(String line) throws InterruptedException {
+        Optional<List<String>> arguments = Readme.clientArguments(line);
+        lastOutput = arguments.isPresent() ? runClient(line, arguments.get()) : runShell(line);
+        if (line.contains("# prints ")) {
+            assertThat(line).endsWith("# prints " + lastOutput);
+        }
+    }
+
+    private String runClient(String line, List<String> arguments) throws InterruptedException {
+        ClientRun client = ClientRun.of(
+                directory, Stream.concat(TIMEOUT.stream(), arguments.stream()).toList(), environment);
+        assertThat(client.exitCode()).as(() -> line + ": " + client.text()).isZero();
+        return client.text();
+    }
+
+    private String runShell(String line) throws InterruptedException {
         try (RunningProcess command = RunningProcess.start(directory, List.of("sh", "-c", line), environment)) {
             assertThat(command.awaitExit(RunningProcess.LIMIT))
                     .as(() -> line + ": " + command.text())
                     .isZero();
-            lastOutput = command.text();
-        }
-        if (line.contains("# prints ")) {
-            assertThat(line).endsWith("# prints " + lastOutput);
+            return command.text();
         }
     }
 

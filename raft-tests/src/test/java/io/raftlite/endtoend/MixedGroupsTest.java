@@ -12,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -143,23 +142,22 @@ class MixedGroupsTest {
 
     /** The command line client of one release, with the address of one node. */
     private final class Client {
-        private final List<String> base;
+        private final Path jar;
+        private final String node;
 
         Client(Path jar, String node) {
-            this.base = Jars.clientCommand(jar);
-            base.addAll(List.of("--timeout=50s", "-e", cluster.url(node)));
+            this.jar = jar;
+            this.node = node;
         }
 
         /** Runs a command that must succeed, and returns what it prints. */
         String run(String words) throws InterruptedException {
-            List<String> command = new ArrayList<>(base);
-            command.addAll(List.of(words.split(" ", -1)));
-            try (RunningProcess client = RunningProcess.start(directory, command)) {
-                assertThat(client.awaitExit(RunningProcess.LIMIT))
-                        .as(() -> words + ": " + client.text() + "\n" + cluster.logs())
-                        .isZero();
-                return client.text();
-            }
+            String line = "--timeout=50s -e " + cluster.url(node) + " " + words;
+            ClientRun client = ClientRun.ofRelease(jar, directory, List.of(line.split(" ", -1)));
+            assertThat(client.exitCode())
+                    .as(() -> words + ": " + client.text() + "\n" + cluster.logs())
+                    .isZero();
+            return client.text();
         }
     }
 

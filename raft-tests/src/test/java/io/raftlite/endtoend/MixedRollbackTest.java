@@ -87,8 +87,8 @@ class MixedRollbackTest {
 
         lose("B");
         cluster.process("A").kill();
-        succeed(cluster.tool(
-                "recover", "--members", "A", "--data", cluster.data("A").toString(), "--yes"));
+        cluster.requireTool(
+                "recover", "--members", "A", "--data", cluster.data("A").toString(), "--yes");
         restart(Jars.nodeJar());
         goBack();
         snapshot();
@@ -215,12 +215,9 @@ class MixedRollbackTest {
     }
 
     private void client(String words) throws InterruptedException {
-        succeed(cluster.client(("--timeout=50s " + words).split(" ", -1)));
-    }
-
-    private void succeed(RunningProcess program) throws InterruptedException {
-        assertThat(program.awaitExit(RunningProcess.LIMIT))
-                .as(() -> program.text() + "\n" + cluster.logs())
+        ClientRun client = cluster.client(("--timeout=50s " + words).split(" ", -1));
+        assertThat(client.exitCode())
+                .as(() -> client.text() + "\n" + cluster.logs())
                 .isZero();
     }
 }

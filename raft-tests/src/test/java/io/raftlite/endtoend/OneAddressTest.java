@@ -208,15 +208,13 @@ class OneAddressTest {
         return RunningProcess.start(directory, command, environment);
     }
 
-    private RunningProcess exit(String arguments) throws InterruptedException {
-        RunningProcess client = begin(arguments);
-        client.awaitExit(RunningProcess.LIMIT);
-        return client;
+    private ClientRun exit(String arguments) throws InterruptedException {
+        return ClientRun.of(directory, List.of(arguments.split(" ", -1)), environment);
     }
 
     /** Runs a command that must succeed, and returns its output. */
     private String run(String arguments) throws InterruptedException {
-        RunningProcess client = exit(arguments);
+        ClientRun client = exit(arguments);
         assertThat(client.exitCode()).as("%s: %s", arguments, client.text()).isZero();
         return client.text();
     }

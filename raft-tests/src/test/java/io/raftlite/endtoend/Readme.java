@@ -15,6 +15,8 @@ final class Readme {
     private static final Pattern BLOCK =
             Pattern.compile("^ *```(\\w+)\\n(.*?)^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern WORD = Pattern.compile("'([^']*)'|\"([^\"]*)\"|(\\S+)");
+    private static final Pattern PLAIN_CLIENT_CALL =
+            Pattern.compile("raft-client( +([\\w.,:/=-]+|'[^'\\n#]*'|\"[^\"$`\\\\\\n#]*\"))+( +# .*)?\\n?");
     private static final Pattern CLASS = Pattern.compile("public class (\\w+)");
     private static final Pattern MAVEN = Pattern.compile("(?<=^|`)mvn [^`#\\n]+", Pattern.MULTILINE);
     private static final String PRINTS = " prints ";
@@ -118,6 +120,15 @@ final class Readme {
                 .filter(line -> !line.isBlank() && !line.strip().startsWith("mvn "))
                 .map(Readme::line)
                 .toList();
+    }
+
+    /** Returns the arguments of a line that only calls {@code raft-client}; empty if it needs a shell. */
+    static Optional<List<String>> clientArguments(String line) {
+        if (!PLAIN_CLIENT_CALL.matcher(line).matches()) {
+            return Optional.empty();
+        }
+        List<String> words = line(line.strip()).words();
+        return Optional.of(words.subList(1, words.size()));
     }
 
     private static Line line(String text) {

@@ -340,17 +340,19 @@ public final class RealCluster implements AutoCloseable {
         return process;
     }
 
-    /** Runs the command line client to its end. */
-    RunningProcess client(String... arguments) throws InterruptedException {
-        RunningProcess process = beginClient(arguments);
-        process.awaitExit(RunningProcess.LIMIT);
-        return process;
+    /** Runs the command line client to its end, in this JVM if it can. */
+    ClientRun client(String... arguments) throws InterruptedException {
+        return ClientRun.of(directory, withEndpoints(arguments), Map.of());
+    }
+
+    private List<String> withEndpoints(String... arguments) {
+        return Stream.concat(Stream.of("-e", urls()), Stream.of(arguments)).toList();
     }
 
     /** Runs the command line client, which must succeed. */
     void requireClient(String... arguments) throws InterruptedException {
-        RunningProcess process = client(arguments);
-        assertThat(process.exitCode()).as(process.text()).isZero();
+        ClientRun client = client(arguments);
+        assertThat(client.exitCode()).as(client.text()).isZero();
     }
 
     /** Runs a subcommand of {@code raft-node}, which must succeed. */
@@ -373,10 +375,10 @@ public final class RealCluster implements AutoCloseable {
         return javaClient;
     }
 
+    /** Starts the command line client as a process, for a test that acts while it runs. */
     RunningProcess beginClient(String... arguments) {
         List<String> command = Jars.clientCommand();
-        command.addAll(List.of("-e", urls()));
-        command.addAll(List.of(arguments));
+        command.addAll(withEndpoints(arguments));
         return RunningProcess.start(directory, command);
     }
 

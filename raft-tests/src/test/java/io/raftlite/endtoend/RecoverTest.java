@@ -947,12 +947,9 @@ class RecoverTest {
         ClusterAdmin admin = admin();
         List<String> commands = await().atMost(WAIT).until(() -> addCommands(admin), found -> found.size() == 2);
         for (String command : commands) {
-            List<String> line = Jars.clientCommand();
-            line.addAll(List.of(("--timeout 50s -e " + addresses.get("C") + " " + command).split(" ", -1)));
-            try (RunningProcess client = RunningProcess.start(directory, line)) {
-                client.awaitExit(WAIT);
-                assertThat(client.exitCode()).as(client.text()).isZero();
-            }
+            String line = "--timeout 50s -e " + addresses.get("C") + " " + command;
+            ClientRun client = ClientRun.of(directory, List.of(line.split(" ", -1)), Map.of());
+            assertThat(client.exitCode()).as(client.text()).isZero();
         }
 
         for (String group : groups) {

@@ -67,7 +67,7 @@ class RepairTest {
 
                 cluster.await("advice for " + harm, () -> doctor().contains(
                                 "raft-client members repair " + cluster.url(name)));
-                RunningProcess repair = cluster.client("members", "repair", name, "--yes");
+                ClientRun repair = cluster.client("members", "repair", name, "--yes");
 
                 assertThat(repair.lines())
                         .as("%s at %s", harm, name)
@@ -93,8 +93,8 @@ class RepairTest {
     @Tag("long")
     void a_sound_member_is_refused_and_so_is_a_repair_without_a_majority_of_the_others() throws Exception {
         start(false);
-        RunningProcess ofSound = cluster.client("members", "repair", "C", "--yes");
-        RunningProcess byItself = cluster.client("members", "replace", "C", "C", cluster.url("C"), "--yes");
+        ClientRun ofSound = cluster.client("members", "repair", "C", "--yes");
+        ClientRun byItself = cluster.client("members", "replace", "C", "C", cluster.url("C"), "--yes");
         cluster.process("B").kill();
         cluster.process("C").kill();
         cluster.wipe("C");
@@ -103,7 +103,7 @@ class RepairTest {
                 .filter(status -> status.toString().contains("\"code\":\"refused\""))
                 .isPresent());
 
-        RunningProcess withoutQuorum = cluster.client("members", "repair", "C", "--yes");
+        ClientRun withoutQuorum = cluster.client("members", "repair", "C", "--yes");
 
         assertThat(ofSound.lines()).anyMatch(line -> line.contains("C needs no repair"));
         assertThat(byItself.lines()).anyMatch(line -> line.contains("raft-client members repair C"));

@@ -48,15 +48,18 @@ public final class RunningProcess implements AutoCloseable {
 
     private static RunningProcess start(Path directory, ProcessBuilder builder, Map<String, String> environment) {
         builder.directory(directory.toFile()).redirectErrorStream(true);
-        builder.environment()
-                .keySet()
-                .removeIf(name -> name.startsWith("RAFT_") || JvmOptions.VARIABLES.contains(name));
+        isolate(builder.environment());
         builder.environment().putAll(environment);
         try {
             return new RunningProcess(builder.start());
         } catch (IOException cause) {
             throw new UncheckedIOException(cause);
         }
+    }
+
+    /** Removes the variables by which the machine of the build could change what a test sees. */
+    static void isolate(Map<String, String> environment) {
+        environment.keySet().removeIf(name -> name.startsWith("RAFT_") || JvmOptions.VARIABLES.contains(name));
     }
 
     private void readLines() {

@@ -220,7 +220,7 @@ class SitesTest {
 
     /** Runs the client, which must succeed, and returns what it prints. */
     private String type(String... arguments) throws InterruptedException {
-        RunningProcess client = cluster.client(arguments);
+        ClientRun client = cluster.client(arguments);
         assertThat(client.exitCode()).as(client.text()).isZero();
         return client.text();
     }

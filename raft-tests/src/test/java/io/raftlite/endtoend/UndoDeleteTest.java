@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -118,6 +119,12 @@ class UndoDeleteTest {
 
     /** Runs commands that must all succeed, and returns what they print. */
     private String type(String commands) throws InterruptedException {
+        Optional<List<String>> arguments = Readme.clientArguments(commands);
+        if (arguments.isPresent()) {
+            ClientRun run = ClientRun.of(directory, arguments.get(), Map.of("RAFT_ENDPOINTS", cluster.urls()));
+            assertThat(run.exitCode()).as("%s: %s", commands, run.text()).isZero();
+            return run.text();
+        }
         RunningProcess shell = begin(commands);
         assertThat(shell.awaitExit(RunningProcess.LIMIT))
                 .as("%s: %s", commands, shell.text())
