@@ -170,6 +170,9 @@ final class GuideTerminals implements AutoCloseable {
     }
 
     private String runShell(String line) throws InterruptedException {
+        if (line.startsWith("curl ")) {
+            DeployFilesTest.require("curl", "the manual runs: " + line);
+        }
         try (RunningProcess command = RunningProcess.start(directory, List.of("sh", "-c", line), environment)) {
             assertThat(command.awaitExit(RunningProcess.LIMIT))
                     .as(() -> line + ": " + command.text())

@@ -137,7 +137,8 @@ public final class RunningProcess implements AutoCloseable {
     /** Sends the process a signal, such as {@code STOP}. */
     void signal(String name) throws InterruptedException {
         try {
-            int exit = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
+            // Small containers have kill only as a command of the shell.
+            int exit = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                     .inheritIO()
                     .start()
                     .waitFor();
