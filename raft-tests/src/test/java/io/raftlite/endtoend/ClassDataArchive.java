@@ -1,5 +1,7 @@
 package io.raftlite.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -65,9 +67,14 @@ final class ClassDataArchive {
             cluster.runOn(
                     "A",
                     new RealCluster.Host("localhost", List.of("env", "JDK_JAVA_OPTIONS=" + dump + node.getFileName())));
-            cluster.startAll();
-            cluster.awaitLeader();
-            cluster.submit("A", "SET x=1");
+            // An earlier release may have no groups.
+            if (node.startsWith(Jars.root().resolve("raft-node"))) {
+                writeToGroup(cluster);
+            } else {
+                cluster.startAll();
+                cluster.awaitLeader();
+                cluster.submit("A", "SET x=1");
+            }
             List<String> doctor = Jars.quickJava(
                     dump + client.getFileName(), "-jar", client.toString(), "-e", cluster.urls(), "doctor");
             try (RunningProcess command = RunningProcess.start(directory, doctor)) {
@@ -82,5 +89,14 @@ final class ClassDataArchive {
                 Files.move(made, archive(jar), StandardCopyOption.REPLACE_EXISTING);
             }
         }
+    }
+
+    /** A node with groups loads nearly all classes that a plain one does, and several hundred more. */
+    private static void writeToGroup(RealCluster cluster) throws IOException, InterruptedException {
+        cluster.options("--groups");
+        cluster.startSettled();
+        assertThat(cluster.javaClient().admin().createGroup("orders", "store", cluster.names(), RunningProcess.LIMIT))
+                .isTrue();
+        cluster.post("A", "/groups/orders/submit", "{\"command\":\"SET x=1\"}");
     }
 }

@@ -161,8 +161,7 @@ class SpringBootTest {
     }
 
     private static RunningProcess run(String program, String... arguments) {
-        List<String> command =
-                new ArrayList<>(List.of(Jars.java(), "-XX:TieredStopAtLevel=1", "-cp", classPath, program));
+        List<String> command = Jars.quickJava("-cp", classPath, program);
         command.addAll(List.of(arguments));
         return RunningProcess.start(directory, command);
     }

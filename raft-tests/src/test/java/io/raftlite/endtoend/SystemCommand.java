@@ -30,6 +30,7 @@ final class SystemCommand {
         ProcessBuilder maven = new ProcessBuilder("mvn", "--batch-mode", "--quiet");
         maven.command().addAll(List.of(arguments));
         maven.environment().putAll(JvmOptions.ofTheBuild());
+        maven.environment().merge("MAVEN_OPTS", Jars.C1_ONLY, (given, ours) -> ours + " " + given);
         run(maven);
     }
 
