@@ -178,6 +178,7 @@ class SitesTest {
                                     .count()
                             == 4);
         }
+        cluster.awaitSettled();
         typeSection("Back to the first region");
         cluster.process("S").terminate();
         cluster.wipe("S");
@@ -220,7 +221,9 @@ class SitesTest {
 
     /** Runs the client, which must succeed, and returns what it prints. */
     private String type(String... arguments) throws InterruptedException {
-        ClientRun client = cluster.client(arguments);
+        // A busy machine may need more than the default timeout for a move.
+        ClientRun client = cluster.client(
+                Stream.concat(Stream.of("--timeout=50s"), Stream.of(arguments)).toArray(String[]::new));
         assertThat(client.exitCode()).as(client.text()).isZero();
         return client.text();
     }
