@@ -148,6 +148,10 @@ final class ImportRulesTest {
                     OF_A_REPLICA,
                     "java.util.stream",
                     "java.util.concurrent.TimeUnit",
+                    // A future declares these, and DriverClient has futures that refuse to wait.
+                    "java.util.concurrent.CompletionException",
+                    "java.util.concurrent.ExecutionException",
+                    "java.util.concurrent.TimeoutException",
                     CORE,
                     REPLICA,
                     DRIVER,
