@@ -139,6 +139,7 @@ class DoctorAdviceTest {
         followAdvice(advice);
 
         assertThat(advice).contains("members promote D").doesNotContain("raft-node");
+        cluster.awaitSettled();
         assertHealthy();
     }
 

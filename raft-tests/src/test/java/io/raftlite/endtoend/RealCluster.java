@@ -474,7 +474,7 @@ public final class RealCluster implements AutoCloseable {
      * </ul>
      *
      * <p>With a catalog, they have also registered there and deleted their leftovers, each standby has every group, and no group is
-     * being created or moved. The balancer may still transfer leaderships. The nodes must respond without TLS and tokens.
+     * being created or moved. The catalog has recorded each removal. The balancer may still transfer leaderships. The nodes must respond without TLS and tokens.
      */
     void awaitSettled() {
         awaitSettled(pids().keySet().stream().sorted().toList());

@@ -81,19 +81,24 @@ final class SettledCheck {
                 withCatalog.add(node);
             }
         }
+        Map<String, List<String>> members = new TreeMap<>();
         for (Map.Entry<String, List<String>> group : hosts.entrySet()) {
-            checkGroup("/groups/" + group.getKey(), group.getValue(), isStandby.keySet());
+            members.put(group.getKey(), checkGroup("/groups/" + group.getKey(), group.getValue(), isStandby.keySet()));
         }
         for (String node : withCatalog) {
-            checkCatalog(read(node, CatalogResponse.PATH, CatalogResponse.class), isStandby, hosts.keySet());
+            CatalogResponse catalog = read(node, CatalogResponse.PATH, CatalogResponse.class);
+            checkCatalog(catalog, isStandby, hosts.keySet());
+            checkRemovals(catalog, members);
         }
     }
 
     /**
+     * Returns the ids of the members.
+     *
      * @param hosts the nodes that run the group
      * @param runningIds the ids of all running nodes, of which some may not have started the group yet
      */
-    private void checkGroup(String path, List<String> hosts, Set<String> runningIds) throws UnsettledException {
+    private List<String> checkGroup(String path, List<String> hosts, Set<String> runningIds) throws UnsettledException {
         Map<String, StatusResponse> statuses = new TreeMap<>();
         for (String node : hosts) {
             StatusResponse status = read(node, path + StatusResponse.PATH, StatusResponse.class);
@@ -116,6 +121,7 @@ final class SettledCheck {
         for (StatusResponse status : statuses.values()) {
             checkMember(status, leader, index);
         }
+        return leader.members().stream().map(MemberInfo::id).toList();
     }
 
     private static void checkMember(StatusResponse status, StatusResponse leader, long index)
@@ -157,6 +163,21 @@ final class SettledCheck {
         }
         for (CatalogResponse.Leftover leftover : catalog.leftovers()) {
             require(!isStandby.containsKey(leftover.node().id()), leftover + " is not deleted");
+        }
+    }
+
+    /** The catalog learns of a removal from the leader of the group, lists a leftover, and forgets that if its node has left the cluster. */
+    private static void checkRemovals(CatalogResponse catalog, Map<String, List<String>> members)
+            throws UnsettledException {
+        for (CatalogResponse.Group group : catalog.groups()) {
+            List<String> ids = members.get(group.name());
+            require(
+                    ids == null || group.members().stream().allMatch(member -> ids.contains(member.id())),
+                    "the catalog lists a removed member of " + group.name());
+        }
+        List<String> nodes = members.getOrDefault("_catalog", List.of());
+        for (CatalogResponse.Leftover leftover : catalog.leftovers()) {
+            require(nodes.contains(leftover.node().id()), leftover + " is not forgotten");
         }
     }
 
