@@ -40,7 +40,7 @@ final class RollbackLimits implements Observer {
 
     private final Map<NodeId, Ballot> followed = new HashMap<>();
 
-    /** Whether the second history began with an only voter whose image has the id of the log. */
+    /** Whether the second history began with an only voter whose image has the id of the log, and which has added no voter since. */
     private boolean isOfOnlyVoter;
 
     /** The elections that were won in the second history, or are about to be. */
@@ -85,6 +85,12 @@ final class RollbackLimits implements Observer {
         if (!divergedLeaders.isEmpty()) {
             Status now = status.get();
             followed.put(server.id(), new Ballot(now.leader(), now.term()));
+            boolean leadsAsCopy = server.id().equals(copy.id())
+                    && now.isLeader()
+                    && divergedLeaders.contains(new Ballot(copy.id(), now.term()));
+            if (leadsAsCopy && !isQuorum(now.configuration(), Set.of(copy.id()))) {
+                isOfOnlyVoter = false;
+            }
         }
     }
 

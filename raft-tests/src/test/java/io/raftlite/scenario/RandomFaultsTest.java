@@ -182,7 +182,8 @@ class RandomFaultsTest {
                 9_005_701,
                 20_011_419,
                 17_986_742_491_948L,
-                17_986_742_492_214L
+                17_986_742_492_214L,
+                17_987_361_610_005L
             })
     void a_seed_that_failed_once_does_not_fail_again(long seed) {
         RunPlan plan = RunPlan.of(seed).withDurableMachines(false);
