@@ -156,9 +156,10 @@ class DoctorAdviceTest {
         cluster.process("A").terminate();
         start("A");
         followAdvice(doctor("in orders, _catalog: one member is left", 1));
-        // The new node votes in the catalog before it has registered. Only then can the advice add it to the group.
+        // A new node votes in the catalog before it has registered. Only then can the advice add it to the group.
         doctor("--group orders members add N0", 2);
         followAdvice(doctor("in _catalog: 2 voters", 2));
+        doctor("--group orders members add N1", 1);
         followAdvice(doctor("in orders: 2 voters", 1));
 
         assertHealthy();
