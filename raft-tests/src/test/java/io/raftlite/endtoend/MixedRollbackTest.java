@@ -118,6 +118,10 @@ class MixedRollbackTest {
         // Only orders loses its majority. This release applies the plan.
         lose("C");
         client("recover --lost C --yes");
+        // The next --peers omit C. A node with one other voter refuses that while it still knows C as a member.
+        for (String name : cluster.names()) {
+            cluster.await(name + " to remove C from the catalog", () -> catalogMembers(name) == 2);
+        }
         restart(Jars.nodeJar());
         goBack();
 
@@ -156,6 +160,12 @@ class MixedRollbackTest {
     private void lose(String name) throws InterruptedException {
         cluster.process(name).kill();
         cluster.forget(name);
+    }
+
+    private int catalogMembers(String name) {
+        return cluster.get(name, "/groups/_catalog/api/v1/status", RunningProcess.LIMIT)
+                .map(response -> requireOk(response).getAsJsonArray("members").size())
+                .orElse(0);
     }
 
     private void snapshot() throws IOException, InterruptedException {
