@@ -252,18 +252,35 @@ public final class NodeRepair {
     }
 
     private void takeSteps() {
-        List<String> due = open().stream()
-                .filter(group -> STEPS.contains(state(group).next()))
-                .toList();
-        // The node needs the catalog to know which groups it has, so that comes first.
-        boolean awaitsCatalog = due.contains(Groups.CATALOG);
-        Map<String, String> codes =
-                RepairSurvey.inBatches(awaitsCatalog ? List.of(Groups.CATALOG) : due, this::takeStep);
+        SortedMap<String, RepairState> open = new TreeMap<>(states);
+        open.keySet().retainAll(Set.copyOf(open()));
+        Map<String, String> codes = RepairSurvey.inBatches(due(open), this::takeStep);
         codes.forEach((group, code) -> {
             if (state(group).next() == Next.MOVE_ASIDE && code.equals("invalid-change")) {
                 manual.add(group);
             }
         });
+    }
+
+    /** Returns which of the {@linkplain #open open} groups take a step in this round. */
+    static List<String> due(SortedMap<String, RepairState> open) {
+        RepairState catalog = open.get(Groups.CATALOG);
+        // The node needs the catalog to know which groups it has, so that comes first.
+        if (catalog != null && STEPS.contains(catalog.next())) {
+            return List.of(Groups.CATALOG);
+        }
+        // Some outdated copies need no catalog, so one that cannot be repaired holds up nothing.
+        boolean awaitsCatalog = catalog != null && !BLOCKED.contains(catalog.next());
+        return open.entrySet().stream()
+                .filter(group -> STEPS.contains(group.getValue().next()))
+                .filter(group -> !awaitsCatalog || !mayReadCatalog(group.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Until the node can read the catalog, the client retries such a step. That would delay the catalog's own steps by a whole timeout. */
+    private static boolean mayReadCatalog(RepairState state) {
+        return state.next() == Next.MOVE_ASIDE && state.isOutdated();
     }
 
     /** Returns the code of the step's failure, or an empty one. The next round finds out what has happened. */

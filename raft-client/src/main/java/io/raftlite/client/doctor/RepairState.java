@@ -19,6 +19,7 @@ import java.util.OptionalLong;
  * @param detail says why nothing can be done, or what is awaited; without a quorum, the ids of the missing voters, with commas
  * @param leader the status of the leader, if it responds
  * @param foundsAlone whether the member would bootstrap a second cluster on an empty directory
+ * @param isOutdated whether the member knows that its copy is outdated
  */
 public record RepairState(
         Member member,
@@ -27,7 +28,8 @@ public record RepairState(
         String detail,
         Optional<StatusReport> leader,
         int tolerates,
-        boolean foundsAlone) {
+        boolean foundsAlone,
+        boolean isOutdated) {
 
     /** What a repair does next. */
     public enum Next {
@@ -88,7 +90,8 @@ public record RepairState(
                     OptionalLong.empty());
             Next next =
                     group.reports().stream().anyMatch(StatusReport::isOutdated) ? Next.ONLY_OUTDATED : Next.NO_QUORUM;
-            return Optional.of(new RepairState(unknown, Optional.empty(), next, wanted, Optional.empty(), 0, false));
+            return Optional.of(
+                    new RepairState(unknown, Optional.empty(), next, wanted, Optional.empty(), 0, false, false));
         }
         return MemberLists.find(survey.status().nodes(), wanted, NodeStatus::id, node -> NodeStatuses.ofNode(node)
                         .name())
@@ -208,7 +211,8 @@ public record RepairState(
                     detail,
                     leader(),
                     group.status().tolerates(),
-                    group.has(node, own -> own.response().foundsAlone()));
+                    group.has(node, own -> own.response().foundsAlone()),
+                    group.isOutdated(node));
         }
     }
 }
