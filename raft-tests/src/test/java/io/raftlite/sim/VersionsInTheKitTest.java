@@ -142,7 +142,7 @@ class VersionsInTheKitTest {
         return ClusterSimulation.of(factory)
                 .upgradedFrom(First::new)
                 .commands(VersionsInTheKitTest::command)
-                .seeds(1, Long.getLong("raft.seeds", 12));
+                .seeds(1, Long.getLong("raft.versions.seeds", 12));
     }
 
     private static void assertFound(ThrowingCallable check, String... parts) {
