@@ -102,6 +102,9 @@ final class Tlc {
                 "-XX:+UseSerialGC",
                 "-Xss16m",
                 "-Xmx2g",
+                // TLC unpacks its standard modules there, and deletes them at its exit, also while another TLC reads
+                // them.
+                "-Djava.io.tmpdir=" + work,
                 "-Draft.trace=" + work.resolve("trace.ndjson"),
                 "-cp",
                 work + File.pathSeparator + System.getProperty("java.class.path")));
