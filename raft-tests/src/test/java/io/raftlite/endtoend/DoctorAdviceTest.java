@@ -176,6 +176,7 @@ class DoctorAdviceTest {
         doctor("remark: C has a leftover of old", 1);
         start("C");
         cluster.await("C deletes its data", () -> !Files.exists(data));
+        cluster.awaitSettled();
         assertHealthy();
 
         cluster.process("C").terminate();

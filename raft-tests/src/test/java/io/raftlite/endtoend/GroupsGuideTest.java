@@ -56,6 +56,7 @@ class GroupsGuideTest {
             accounts.set("ben", "1").join();
             orders.set("2", "a chair").join();
             run(guide);
+            awaitHealth();
             String killed = orders.admin().status().leader().orElseThrow().id();
 
             nodes.get(killed).kill();
@@ -122,13 +123,19 @@ class GroupsGuideTest {
         }
     }
 
-    private void awaitNodes() {
+    /** The catalog lists a node before it runs, or serves. */
+    private void awaitNodes() throws InterruptedException {
         try (RaftClient client = RaftClient.connect("localhost:" + ports.get(0))) {
             await().atMost(RunningProcess.LIMIT)
                     .ignoreExceptions()
                     .until(() ->
                             client.group("_catalog").admin().members().all().size() == nodes.size());
         }
+        awaitHealth();
+    }
+
+    private void awaitHealth() throws InterruptedException {
+        run(List.of("health", "--wait", "1m", "--all"), Optional.empty());
     }
 
     /** Sends what {@code curl -X METHOD [-d BODY] URL} does. */

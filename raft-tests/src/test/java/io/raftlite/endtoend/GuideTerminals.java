@@ -128,6 +128,7 @@ final class GuideTerminals implements AutoCloseable {
             assertThat(lastOutput.lines())
                     .filteredOn(line -> line.contains(" voter "))
                     .hasSize(count);
+            assertThat(lastOutput).doesNotContain("joint");
         });
     }
 

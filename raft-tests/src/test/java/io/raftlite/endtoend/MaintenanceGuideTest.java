@@ -62,6 +62,8 @@ class MaintenanceGuideTest {
 
         terminals.type(READ);
         terminals.type("raft-client doctor");
+        // The page recovers from B alone, and doctor accepts that B lags.
+        terminals.type("raft-client health --wait --all");
         terminals.follow("reference/recovery.md");
     }
 
