@@ -1,11 +1,13 @@
 package io.raftlite.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftlite.client.ClusterAdmin;
 import io.raftlite.client.Groups;
 import io.raftlite.client.RaftClient;
+import io.raftlite.client.RaftClientException;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.ports.LocalNodes;
 import java.net.URI;
@@ -78,6 +80,42 @@ class RolledBackGroupsTest {
         }
     }
 
+    /** The group has its quorum without D, and the catalog has not. */
+    @Test
+    void a_repair_says_that_the_catalog_lacks_the_quorum_that_an_outdated_copy_needs() throws Exception {
+        nodes.reserve("A", "B", "C", "D");
+        // Only a leader to which C has confirmed later entries refuses its image. So A alone starts elections.
+        start("A", "A");
+        for (String id : List.of("B", "D")) {
+            start(config(id, id).priority(0), id);
+        }
+        start(config("C", "C").priority(0), "C");
+        try (RaftClient client = client();
+                RaftClient impatient = client(Duration.ofSeconds(5))) {
+            ClusterAdmin admin = client.admin();
+            admin.createGroup("again", "store", List.of("C"), WAIT);
+            takeImage();
+            start(config("C", "C").priority(0), "C");
+            admin.deleteGroup("again", WAIT);
+            admin.createGroup("again", "store", List.of("A", "B", "C"), WAIT);
+            await().atMost(WAIT).until(() -> admin.listGroups().leftovers().isEmpty());
+            nodes.stop("C");
+            start(config("C", "image").priority(0), "C");
+            await().atMost(WAIT)
+                    .ignoreException(RaftClientException.Refused.class)
+                    .until(() -> admin.planRepair("C").groups().keySet(), Set.of("_catalog", "again")::equals);
+            nodes.stop("D");
+            await().atMost(WAIT)
+                    .until(() ->
+                            !nodes.get("A").catalog().orElseThrow().status().isLeader());
+
+            assertThatThrownBy(() -> impatient.admin().repair("C", WAIT, step -> {}))
+                    .isInstanceOfSatisfying(RaftClientException.class, refusal -> assertThat(refusal.code())
+                            .as(refusal.getMessage())
+                            .isEqualTo("no-quorum"));
+        }
+    }
+
     @Test
     void an_only_founder_learns_of_a_move_from_a_leader_that_its_image_does_not_know() throws Exception {
         nodes.reserve("C");
@@ -106,17 +144,26 @@ class RolledBackGroupsTest {
     }
 
     private RaftClient client() {
+        return client(WAIT);
+    }
+
+    private RaftClient client(Duration timeout) {
         return RaftClient.builder()
                 .endpoints(List.of(nodes.addresses().get("A")))
-                .timeout(WAIT)
+                .timeout(timeout)
                 .build();
     }
 
     private RaftGroups start(String id, String data) throws NodeException {
-        NodeConfig config = NodeConfig.builder("shop", id, nodes.addresses())
-                .data(directory.resolve(data))
-                .build();
-        return nodes.put(id, RaftGroups.builder(config).stores().start());
+        return start(config(id, data), id);
+    }
+
+    private NodeConfig.Builder config(String id, String data) {
+        return NodeConfig.builder("shop", id, nodes.addresses()).data(directory.resolve(data));
+    }
+
+    private RaftGroups start(NodeConfig.Builder config, String id) throws NodeException {
+        return nodes.put(id, RaftGroups.builder(config.build()).stores().start());
     }
 
     private void takeImage() throws Exception {

@@ -230,10 +230,16 @@ public final class NodeRepair {
     }
 
     private boolean hasWork() {
-        return open().stream().anyMatch(group -> {
-            Next next = state(group).next();
-            return STEPS.contains(next) || next == Next.WAIT || (next == Next.OBSERVE && causes.containsKey(group));
-        });
+        boolean isCatalogBlocked = states.containsKey(Groups.CATALOG)
+                && BLOCKED.contains(state(Groups.CATALOG).next());
+        return open().stream()
+                .filter(group -> !isCatalogBlocked || !state(group).needsCatalog())
+                .anyMatch(this::isUnderRepair);
+    }
+
+    private boolean isUnderRepair(String group) {
+        Next next = state(group).next();
+        return STEPS.contains(next) || next == Next.WAIT || (next == Next.OBSERVE && causes.containsKey(group));
     }
 
     /** Returns whether more groups are done than at the last call. */
@@ -269,18 +275,13 @@ public final class NodeRepair {
         if (catalog != null && STEPS.contains(catalog.next())) {
             return List.of(Groups.CATALOG);
         }
-        // Some outdated copies need no catalog, so one that cannot be repaired holds up nothing.
-        boolean awaitsCatalog = catalog != null && !BLOCKED.contains(catalog.next());
+        // The client would retry a step that lacks the catalog for a whole timeout, and take none in the catalog
+        // meanwhile.
         return open.entrySet().stream()
                 .filter(group -> STEPS.contains(group.getValue().next()))
-                .filter(group -> !awaitsCatalog || !mayReadCatalog(group.getValue()))
+                .filter(group -> catalog == null || !group.getValue().needsCatalog())
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    /** Until the node can read the catalog, the client retries such a step. That would delay the catalog's own steps by a whole timeout. */
-    private static boolean mayReadCatalog(RepairState state) {
-        return state.next() == Next.MOVE_ASIDE && state.isOutdated();
     }
 
     /** Returns the code of the step's failure, or an empty one. The next round finds out what has happened. */

@@ -19,7 +19,7 @@ import java.util.OptionalLong;
  * @param detail says why nothing can be done, or what is awaited; without a quorum, the ids of the missing voters, with commas
  * @param leader the status of the leader, if it responds
  * @param foundsAlone whether the member would bootstrap a second cluster on an empty directory
- * @param isOutdated whether the member knows that its copy is outdated
+ * @param needsCatalog whether the next step needs the catalog: the node reads that before it gives up a copy that it has closed as outdated
  */
 public record RepairState(
         Member member,
@@ -29,7 +29,7 @@ public record RepairState(
         Optional<StatusReport> leader,
         int tolerates,
         boolean foundsAlone,
-        boolean isOutdated) {
+        boolean needsCatalog) {
 
     /** What a repair does next. */
     public enum Next {
@@ -212,7 +212,7 @@ public record RepairState(
                     leader(),
                     group.status().tolerates(),
                     group.has(node, own -> own.response().foundsAlone()),
-                    group.isOutdated(node));
+                    next == Next.MOVE_ASIDE && group.isOutdated(node) && !node.reachable());
         }
     }
 }
