@@ -25,6 +25,7 @@ final class AllGroupsFaults {
         switch (kind) {
             case CAMPAIGN -> host.servers().forEach(SimServer::campaign);
             case TAKE_SNAPSHOT -> takeSnapshots(host);
+            case FAIL_SNAPSHOT -> host.volume().failSnapshots(host.servers().size());
             case TRANSFER -> transfer(random.happens(0.3) ? NodeId.NONE : host.id());
             case JUMP -> jump();
             case PRIORITY -> {

@@ -58,6 +58,7 @@ public final class MemoryVolume {
     private long changesToShortage = NEVER;
     private long syncsToFailure = NEVER;
     private long writesToFailure = NEVER;
+    private int snapshotsToFail;
     private double shortages;
     private boolean lacksDescriptors;
     private boolean wasShort;
@@ -142,6 +143,11 @@ public final class MemoryVolume {
         writesToFailure = others;
     }
 
+    /** Fails a write of each of the next snapshots. The other files keep working. */
+    public void failSnapshots(int count) {
+        snapshotsToFail = count;
+    }
+
     /** Ends all faults, and cancels the planned ones. */
     public void calm() {
         free();
@@ -150,6 +156,7 @@ public final class MemoryVolume {
         changesToCrash = NEVER;
         syncsToFailure = NEVER;
         writesToFailure = NEVER;
+        snapshotsToFail = 0;
     }
 
     /** Returns whether the current process has lacked space or a file descriptor. */
@@ -448,6 +455,10 @@ public final class MemoryVolume {
             requireOwner();
             change();
             noteWrite(position);
+            if (snapshotsToFail > 0 && path.toString().endsWith(SnapshotFiles.TEMPORARY)) {
+                snapshotsToFail--;
+                throw broken();
+            }
             if (writesToFailure-- == 0) {
                 file.write(position, from.slice(from.position(), random.nextInt(from.remaining() + 1)));
                 throw broken();
