@@ -24,8 +24,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes with groups, of this version and an earlier one, on the same links. */
 @Tag("mixed")
@@ -77,33 +75,37 @@ class MixedGroupsTest {
         cluster.close();
     }
 
-    /** A and B run the earlier release. Each client talks to a node of the other release. */
-    @ParameterizedTest
-    @CsvSource({"A, A", "A, C", "C, A", "C, C"})
-    void groups_are_created_moved_and_deleted_under_leaders_of_either_release(String catalogLeader, String groupLeader)
-            throws Exception {
+    /** A and B run the earlier release. Each client talks to a node of the other release. All rounds use the same name. */
+    @Test
+    void groups_are_created_moved_and_deleted_under_leaders_of_either_release() throws Exception {
         EarlierVersion earlier = EarlierVersion.build();
         cluster.version("A", earlier::nodeJar);
         cluster.version("B", earlier::nodeJar);
         cluster.startAll();
         Client current = new Client(Jars.clientJar(), "B");
         current.run("health --wait 1m --all");
-        current.run("--group _catalog transfer " + catalogLeader);
 
-        // The second round uses the name again.
-        for (Client client : List.of(current, new Client(earlier.clientJar(), "D"))) {
-            client.run("groups create orders --on A,B,C");
-            client.run("health --wait 1m --all");
-            client.run("--group orders transfer " + groupLeader);
-            assertThat(client.run("--group orders incr count")).isEqualTo("1");
-            client.run("groups move orders B D");
-            awaitDataOnlyAt("orders", "A", "C", "D");
-            client.run("groups move orders D B");
-            client.run("groups move orders " + groupLeader + " D");
-            assertThat(client.run("--group orders incr count")).isEqualTo("2");
-            client.run("groups delete orders --yes");
-            awaitDataOnlyAt("orders");
+        for (String catalogLeader : List.of("A", "C")) {
+            for (String groupLeader : List.of("A", "C")) {
+                current.run("--group _catalog transfer " + catalogLeader);
+                createMoveAndDelete(current, groupLeader);
+                createMoveAndDelete(new Client(earlier.clientJar(), "D"), groupLeader);
+            }
         }
+    }
+
+    private void createMoveAndDelete(Client client, String leader) throws InterruptedException {
+        client.run("groups create orders --on A,B,C");
+        client.run("health --wait 1m --all");
+        client.run("--group orders transfer " + leader);
+        assertThat(client.run("--group orders incr count")).isEqualTo("1");
+        client.run("groups move orders B D");
+        awaitDataOnlyAt("orders", "A", "C", "D");
+        client.run("groups move orders D B");
+        client.run("groups move orders " + leader + " D");
+        assertThat(client.run("--group orders incr count")).isEqualTo("2");
+        client.run("groups delete orders --yes");
+        awaitDataOnlyAt("orders");
     }
 
     /** Each restart follows a kill, and a delete: so the earlier release also starts beside the trash of this one. */
