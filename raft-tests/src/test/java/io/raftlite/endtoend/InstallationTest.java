@@ -94,7 +94,9 @@ class InstallationTest {
     private static RunningProcess start(Path directory, String command) {
         Map<String, String> environment = new TreeMap<>(JvmOptions.ofTheBuild());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("MAVEN_OPTS", Jars.C1_ONLY + " -Dmaven.repo.local=" + home.resolve("repository"));
+        environment.put("MAVEN_OPTS", "-Dmaven.repo.local=" + home.resolve("repository"));
+        // This variable also reaches the JVMs that Maven starts, for Javadoc and for tests.
+        environment.merge("JAVA_TOOL_OPTIONS", Jars.C1_ONLY, (given, ours) -> ours + " " + given);
         return RunningProcess.start(directory, List.of("sh", "-c", "exec " + command), environment);
     }
 
