@@ -78,6 +78,17 @@ class DriverFaultsTest {
         assertThat(joins).hasPositiveValue();
     }
 
+    /** In this run C loses its disk before A has any entry, so A does not vote until C responds as a founder. */
+    @Test
+    void a_founder_that_waits_for_a_lost_one_votes_once_that_starts_on_an_empty_disk() {
+        assertThat(new DriverRun(577).run().operator().completed()).isOne();
+    }
+
+    @Test
+    void a_late_founder_may_get_a_delayed_append_of_a_leader_that_has_lost_its_disk() {
+        assertThat(new DriverRun(2_361).run().operator().completed()).isPositive();
+    }
+
     @Test
     void a_seed_always_gives_the_same_messages() {
         assertThat(new DriverRun(FIRST).run().cluster().hash())

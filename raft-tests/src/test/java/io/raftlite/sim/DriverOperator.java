@@ -4,6 +4,7 @@ import io.raftlite.ConfigurationChange;
 import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import java.util.List;
 import java.util.Optional;
 
 /** Replaces one member of a {@link DriverCluster} at a time: removes it, starts it with an empty disk, and adds it; or repairs it. It never waits. */
@@ -64,6 +65,23 @@ final class DriverOperator {
             cluster.wipe(member.value());
         }
         cluster.join(member.value());
+    }
+
+    /**
+     * Follows the advice for {@code founder-missing}, and returns whether it applied. A founder that has never got an entry votes only
+     * after all founders have responded, and a successor that joins does not respond as one.
+     */
+    boolean startMissingFounder() {
+        List<String> empty = cluster.founders().stream()
+                .filter(id -> cluster.running().contains(id)
+                        && cluster.driver(id).status().lastIndex() == 0)
+                .toList();
+        if (isIdle() || cluster.leader().isPresent() || empty.size() < 2 || !empty.contains(member.value())) {
+            return false;
+        }
+        cluster.wipe(member.value());
+        cluster.start(member.value());
+        return true;
     }
 
     /** Takes the next step, or repeats the last one. */

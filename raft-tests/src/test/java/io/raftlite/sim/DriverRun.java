@@ -124,6 +124,7 @@ final class DriverRun {
         if (!cluster.founders().contains(id)) {
             return;
         }
+        long logId = cluster.driver(cluster.leader().orElseThrow()).status().logId();
         isFounderLate = false;
         isolated.clear();
         isolated.add(id.equals("A") ? "B" : "A");
@@ -131,9 +132,10 @@ final class DriverRun {
         operator.replace(id, true);
         cluster.start(LAST_FOUNDER);
         cluster.run(Duration.ofSeconds(8));
-        assertThat(cluster.driver(LAST_FOUNDER).status().lastIndex())
-                .as("the log of a founder that has met only a member that joins")
-                .isZero();
+        // A delayed append of the old leader may still bring the first entries of its log.
+        assertThat(cluster.driver(LAST_FOUNDER).status().logId())
+                .as("the log id of a founder that has met only a member that joins")
+                .isIn(0L, logId);
     }
 
     private void submit(long command) {
@@ -163,9 +165,9 @@ final class DriverRun {
         if (isFounderLate) {
             cluster.start(LAST_FOUNDER);
         }
-        for (int round = 0; round < 600 && !operator.isIdle(); round++) {
-            operator.proceed();
-            cluster.run(Duration.ofMillis(100));
+        awaitOperator();
+        if (bootstrap == Bootstrap.ALL && operator.startMissingFounder()) {
+            awaitOperator();
         }
         assertThat(operator.isIdle()).as("the last replacement is complete").isTrue();
         Journal.write(cluster, 0);
@@ -173,6 +175,13 @@ final class DriverRun {
         // Open reads end within their timeout.
         cluster.run(Duration.ofSeconds(6));
         cluster.awaitCalm();
+    }
+
+    private void awaitOperator() {
+        for (int round = 0; round < 600 && !operator.isIdle(); round++) {
+            operator.proceed();
+            cluster.run(Duration.ofMillis(100));
+        }
     }
 
     private void check() {
