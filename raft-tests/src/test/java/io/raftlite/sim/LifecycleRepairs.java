@@ -37,7 +37,7 @@ final class LifecycleRepairs {
     private static final long TIMEOUT_NANOS = 180 * SECOND;
     private static final Duration WAIT = Duration.ofSeconds(40);
     private static final Pattern REFUSED_DIRECTORY =
-            Pattern.compile("data directory (/data[^: ]*)|(/data/groups/[^/ ]+)");
+            Pattern.compile("data directory (/data[^: ]*)|(/data/groups/[^/ ]+|/data(?=/state/))");
     private static final Pattern DIRECTORY_IN_HINT = Pattern.compile("groups/\\S+");
 
     private static final Pattern COMMAND =
