@@ -129,6 +129,7 @@ final class DataChecker {
 
     void foundedFrom(GroupHistory group, Summary backup) {
         group.initial = backup;
+        group.beginsWithBackup = true;
         fromBackups.add(group);
     }
 

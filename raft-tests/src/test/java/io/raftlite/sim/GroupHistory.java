@@ -45,6 +45,9 @@ final class GroupHistory {
     /** The state of the backup from which it was founded, or the empty one. */
     NumberList.Summary initial = NumberList.Summary.EMPTY;
 
+    /** Whether it was founded from a backup, also from an empty one. */
+    boolean beginsWithBackup;
+
     /** Whether a restore or a recovery may have undone writes. */
     boolean mayRewind;
 

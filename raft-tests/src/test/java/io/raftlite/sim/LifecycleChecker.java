@@ -167,6 +167,7 @@ final class LifecycleChecker {
                 groups.remove(root.id);
             }
             run.initialBackup().map(NumberList::summaryIn).ifPresent(state -> group.initial = state);
+            group.beginsWithBackup |= run.initialBackup().isPresent();
             root = group;
         }
         GroupCopy before = host.copy(name);

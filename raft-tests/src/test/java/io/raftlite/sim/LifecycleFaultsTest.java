@@ -63,7 +63,9 @@ class LifecycleFaultsTest {
             17_987_170_880_078L,
             17_987_170_880_182L,
             17_987_170_880_505L,
-            17_987_170_880_535L);
+            17_987_170_880_535L,
+            17_987_470_080_277L,
+            17_987_470_080_313L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 

@@ -115,7 +115,10 @@ final class LifecycleReleases {
     }
 
     void elected(GroupCopy leader) {
-        hasUnawareLeader |= leader.group.isRecovered() && leader.machine != null && leader.machine.isUnused();
+        // A backup from before the first rise looks like one of an earlier release.
+        hasUnawareLeader |= (leader.group.isRecovered() || leader.group.beginsWithBackup)
+                && leader.machine != null
+                && leader.machine.isUnused();
     }
 
     /** Checks the version of a command. If no node has ever had the earlier release, every group is new. */
