@@ -173,9 +173,12 @@ final class MembershipChanger {
         }
     }
 
+    /** A member that has forgotten entries may have responded a moment ago, but it is refused until its repair. */
     private boolean isLive(NodeId id) {
         return id.equals(server.self())
                 || (server.configuration().contains(id)
+                        && server.configuration().incarnationOf(id) != Member.NO_DISK
+                        && !peers.apply(id).isForgetful()
                         && peers.apply(id).contactAgeNanos(server.now()) < server.electionTimeoutNanos());
     }
 
@@ -292,10 +295,7 @@ final class MembershipChanger {
      */
     private boolean canVote(NodeId id) {
         return id.equals(server.self())
-                || (isLive(id)
-                        && !peers.apply(id).isForgetful()
-                        && server.configuration().incarnationOf(id) != Member.NO_DISK
-                        && peers.apply(id).catchUp().keepsUp(server.now()));
+                || (isLive(id) && peers.apply(id).catchUp().keepsUp(server.now()));
     }
 
     /**

@@ -128,6 +128,19 @@ class ForgetfulMemberTest {
         assertThat(leader.status().configuration().contains(D)).isTrue();
     }
 
+    /** The joint configuration would need C for good, and no repair could begin. */
+    @Test
+    void a_member_that_has_just_proved_forgetful_does_not_count_for_the_majority_after_a_change() {
+        forget(C);
+        leader.live(Duration.ofMillis(100), B);
+
+        leader.change(1, new Remove(B));
+
+        assertThat(leader.failure(1))
+                .isInstanceOfSatisfying(RaftException.Rejected.class, refusal -> assertThat(refusal.reason())
+                        .isEqualTo(RaftException.Rejected.Reason.UNSAFE));
+    }
+
     @Test
     void a_forgetful_member_votes_again_once_it_was_removed_and_added() {
         forget(C);

@@ -69,6 +69,11 @@ class RandomFaultsTest {
     }
 
     @Test
+    void no_voter_is_removed_while_the_majority_would_need_a_member_on_an_old_copy() {
+        assertThat(RandomRun.of(RunPlan.of(7_053)).acknowledged()).isPositive();
+    }
+
+    @Test
     void leadership_may_pass_twice_if_each_successor_is_faster() {
         assertThat(RandomRun.of(RunPlan.of(5_744)).acknowledged()).isPositive();
     }
