@@ -673,9 +673,7 @@ public final class Diagnosis {
         if (voters == 1 && reports.stream().anyMatch(report -> report.recoveries() > 0)) {
             problem(
                     "one member is left since the recovery: if its disk fails, everything is lost",
-                    groupContext
-                            .map(GroupContext::growth)
-                            .orElseGet(() -> Advice.of("add two new ones: " + join(members.get(0)))));
+                    growth(Advice.of("add two new ones: " + join(members.get(0)))));
         }
         if (voters > 0 && voters % 2 == 0 && !isJoint) {
             // Only two voters are a problem: four tolerate as many failures as three.
@@ -683,10 +681,14 @@ public final class Diagnosis {
                     voters == 2,
                     voters + " voters tolerate " + failures(voters) + "; " + (voters + 1) + " tolerate "
                             + (voters == 2 ? "one" : GroupHealth.toleranceOf(voters + 1)),
-                    groupContext
-                            .map(GroupContext::growth)
-                            .orElse(Advice.of(
-                                    "add one: ", change.add("ID", "URL"), ", or remove one: ", change.remove("ID")))));
+                    growth(Advice.of("add one: ", change.add("ID", "URL"), ", or remove one: ", change.remove("ID")))));
         }
+    }
+
+    /** Returns how the group gets more voters. */
+    private Advice growth(Advice withoutGroups) {
+        return state.hasJoiningMember()
+                ? MemberAdvice.AWAIT_JOINING
+                : groupContext.map(GroupContext::growth).orElse(withoutGroups);
     }
 }

@@ -75,6 +75,10 @@ record GroupState(ClusterStatus status, List<StatusReport> reports, List<Member>
         return health.members().get(status.nodes().indexOf(node));
     }
 
+    boolean hasJoiningMember() {
+        return members.stream().anyMatch(member -> member.kind().equals("joining"));
+    }
+
     QuorumState quorum() {
         if (status.nodes().stream().noneMatch(NodeStatus::reachable)) {
             return QuorumState.NO_RESPONSE;

@@ -57,6 +57,9 @@ public final class GroupsExamination {
     /** The nodes that were told to need a repair, by group. */
     private final Map<String, Set<URI>> repairable = new TreeMap<>();
 
+    /** The names of the groups with a joining member. */
+    private final Set<String> growing = new HashSet<>();
+
     private final List<Finding> findings = new ArrayList<>();
 
     private GroupsExamination(Groups groups, OverviewResponse overview, Map<Group, Survey> surveys) {
@@ -66,6 +69,9 @@ public final class GroupsExamination {
         for (Map.Entry<Group, Survey> group : surveys.entrySet()) {
             Survey survey = group.getValue();
             GroupState state = survey.state();
+            if (state.hasJoiningMember()) {
+                growing.add(group.getKey().name());
+            }
             boolean isRunTime =
                     !group.getKey().kind().isEmpty() && !group.getKey().isCatalog();
             for (NodeStatus member : NodeStatuses.unremoved(survey.status())) {
@@ -109,7 +115,7 @@ public final class GroupsExamination {
         // This advice moves members, which needs the quorum of their groups and of the catalog.
         if (surveys.values().stream()
                 .allMatch(survey -> survey.status().health() != ClusterStatus.Health.UNAVAILABLE)) {
-            findings.addAll(ZoneFindings.of(overview, newNode("")));
+            findings.addAll(ZoneFindings.of(overview, growing, newNode("")));
         }
         groups.all().forEach(group -> group.move().ifPresent(move -> examineMove(group.name(), move)));
         standbys().forEach(this::examineStandby);

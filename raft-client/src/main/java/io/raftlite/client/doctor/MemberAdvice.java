@@ -18,6 +18,9 @@ public record MemberAdvice(String group) {
     /** The placeholder for a zone that the operator chooses. */
     static final String ANY_ZONE = "ZONE";
 
+    /** Replaces advice about the voters, which are about to change: {@code members add} returns before the new member votes. */
+    static final Advice AWAIT_JOINING = Advice.of("wait until the joining members vote");
+
     private static final long DEFAULT_ELECTION_MILLIS = 500;
 
     /**

@@ -33,6 +33,7 @@ public final class ZoneFindings {
 
     /** What spreads the voters of a group. */
     private enum Remedy {
+        AWAIT_JOINING,
         CHANGE_VOTES,
         REPLACE_VOTER,
         MOVE,
@@ -45,25 +46,32 @@ public final class ZoneFindings {
     /** The nodes that may get a vote. Without a catalog, that is any node whose program starts the group. */
     private final List<Node> hosts;
 
+    private final Set<String> growing;
     private final String newNode;
 
-    private ZoneFindings(OverviewResponse cluster, String newNode) {
+    private ZoneFindings(OverviewResponse cluster, Set<String> growing, String newNode) {
         cluster.nodes().forEach(node -> nodes.put(node.id(), node));
         boolean hasCatalog = cluster.nodes().stream().anyMatch(Node::host);
         this.hosts = cluster.nodes().stream()
                 .filter(node -> node.host() || !hasCatalog)
                 .toList();
+        this.growing = growing;
         this.newNode = newNode;
     }
 
-    /** @param newNode says how to start another node */
-    static List<Finding> of(OverviewResponse cluster, String newNode) {
-        return new ZoneFindings(cluster, newNode).examine(cluster.groups());
+    /**
+     * Returns the findings with their advice.
+     *
+     * @param growing the names of the groups with a joining member, which the overview shows as a learner
+     * @param newNode says how to start another node
+     */
+    static List<Finding> of(OverviewResponse cluster, Set<String> growing, String newNode) {
+        return new ZoneFindings(cluster, growing, newNode).examine(cluster.groups());
     }
 
     /** Returns the findings without their advice. */
     public static List<String> risks(OverviewResponse cluster) {
-        return of(cluster, "").stream().map(Finding::what).toList();
+        return of(cluster, Set.of(), "").stream().map(Finding::what).toList();
     }
 
     private List<Finding> examine(List<Group> groups) {
@@ -125,6 +133,9 @@ public final class ZoneFindings {
     }
 
     private Remedy remedy(Group group) {
+        if (growing.contains(group.name())) {
+            return Remedy.AWAIT_JOINING;
+        }
         if (!group.isCreated()) {
             return group.name().equals(Groups.CATALOG) ? Remedy.CHANGE_VOTES : Remedy.REPLACE_VOTER;
         }
@@ -137,6 +148,7 @@ public final class ZoneFindings {
     private Advice advice(Remedy remedy, List<Group> groups) {
         String when = hosts.stream().allMatch(Node::up) ? "" : "when all nodes run, ";
         return switch (remedy) {
+            case AWAIT_JOINING -> MemberAdvice.AWAIT_JOINING;
             case CHANGE_VOTES ->
                 spreadCatalog(voters(groups.get(0)))
                         .orElse(Advice.of(

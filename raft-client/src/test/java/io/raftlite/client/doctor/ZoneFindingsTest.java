@@ -7,6 +7,7 @@ import io.raftlite.protocol.OverviewResponse.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +16,7 @@ class ZoneFindingsTest {
     private static final String CATALOG = "raft-client --group _catalog members ";
 
     private static List<String> findings(String nodes, String... groups) {
-        return ZoneFindings.of(Overviews.of(nodes, groups), "start a new node").stream()
+        return ZoneFindings.of(Overviews.of(nodes, groups), Set.of(), "start a new node").stream()
                 .map(one -> (one.isProblem() ? "" : "remark: ") + one.what() + " -> " + one.adviceForShell())
                 .toList();
     }
@@ -59,6 +60,18 @@ class ZoneFindingsTest {
     @Test
     void no_rebalance_is_advised_if_the_only_node_of_a_zone_has_a_learner_of_the_group() {
         assertThat(findings("a1 b2 c3 d1", "x=abdC")).singleElement().asString().doesNotContain("spread the voters");
+    }
+
+    @Test
+    void no_voter_is_taken_out_while_a_member_is_joining() {
+        OverviewResponse cluster = Overviews.of("a1 b1 c2 d3 e2", "x=abcdE");
+
+        assertThat(ZoneFindings.of(cluster, Set.of("x"), "start a new node"))
+                .singleElement()
+                .satisfies(finding -> {
+                    assertThat(finding.isProblem()).isTrue();
+                    assertThat(finding.adviceForShell()).isEqualTo("wait until the joining members vote");
+                });
     }
 
     @Test
@@ -129,7 +142,7 @@ class ZoneFindingsTest {
         OptionalLong space = OptionalLong.of(bytes);
         nodes.add(new Node("c", "c", "http://c", "3", true, false, false, true, List.of(kind), space, space));
 
-        String advice = ZoneFindings.of(new OverviewResponse(nodes, twoZones.groups()), "start a new node")
+        String advice = ZoneFindings.of(new OverviewResponse(nodes, twoZones.groups()), Set.of(), "start a new node")
                 .get(0)
                 .adviceForShell();
 

@@ -4,6 +4,7 @@ import io.raftlite.client.Examination.Finding;
 import io.raftlite.client.text.Advice;
 import io.raftlite.protocol.OverviewResponse;
 import java.util.List;
+import java.util.Set;
 
 /** Gives a simulation the advice of {@code doctor} that follows from an overview alone, as it is printed. */
 public final class DoctorInternals {
@@ -19,7 +20,7 @@ public final class DoctorInternals {
 
     /** Returns the advice for each problem with zones. */
     public static List<String> zones(OverviewResponse cluster) {
-        return ZoneFindings.of(cluster, "start a new node").stream()
+        return ZoneFindings.of(cluster, Set.of(), "start a new node").stream()
                 .filter(Finding::isProblem)
                 .map(Finding::adviceForShell)
                 .toList();
