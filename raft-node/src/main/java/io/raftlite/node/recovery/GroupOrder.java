@@ -16,7 +16,7 @@ import java.util.SortedSet;
  * @param cluster the id of the cluster that continues; empty if none does
  * @param retired the ids of the clusters that must not continue at any survivor
  * @param forced the configuration with which the members of a retired cluster continue as {@code cluster}
- * @param removed the lost members of a group that keeps its majority
+ * @param removed the lost members of a group that keeps its majority, and the lost spares of its earlier plan
  * @param voters how many voters the group had, if {@code spares} are to restore that number; else 0
  * @param isRunTime whether the catalog has made the group; a fixed group with its name is another one
  */
@@ -81,6 +81,10 @@ public record GroupOrder(
 
     GroupOrder withSpares(int formerVoters, List<Member> nodes) {
         return new GroupOrder(group, cluster, retired, forced, removed, formerVoters, nodes, isRunTime);
+    }
+
+    GroupOrder withRemoved(List<Member> lost) {
+        return new GroupOrder(group, cluster, retired, forced, lost, voters, spares, isRunTime);
     }
 
     boolean isEmpty() {

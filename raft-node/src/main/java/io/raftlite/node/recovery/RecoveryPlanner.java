@@ -11,7 +11,9 @@ import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.OverviewResponse.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -19,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Plans the recovery of all groups from the reports of the survivors. Pure: equal reports give an equal plan. */
 public final class RecoveryPlanner {
@@ -126,8 +129,28 @@ public final class RecoveryPlanner {
         }
         Predicate<Copy> isDeleted = copy -> isDeleted(group, copy.groupId(), copy.node(), nodes);
         Optional<GroupEntry> entry = catalog.flatMap(state -> state.group(group));
-        return new GroupPlanner(group, entry, withAssumed(copiesOf(group)), isDeleted, lost, survivors)
+        GroupDecision decision = new GroupPlanner(
+                        group, entry, withAssumed(copiesOf(group)), isDeleted, lost, survivors)
                 .decide(unavailable);
+        return decision.outcome() == Outcome.KEPT ? withoutLostSpares(decision, survivors) : decision;
+    }
+
+    /** A leader follows its earlier plan until the new one is staged, so it may add a lost spare after its report. */
+    private GroupDecision withoutLostSpares(GroupDecision decision, Set<String> survivors) {
+        Stream<Member> lostSpares = stagedOrders(decision.group())
+                .flatMap(order -> order.spares().stream())
+                .filter(spare -> lost.contains(spare.id().value())
+                        && !survivors.contains(spare.id().value()));
+        record Disk(NodeId id, long incarnation) {}
+        Map<Disk, Member> removed = new LinkedHashMap<>();
+        Stream.concat(decision.order().removed().stream(), lostSpares)
+                .forEach(member -> removed.putIfAbsent(new Disk(member.id(), member.incarnation()), member));
+        return decision.with(decision.order().withRemoved(List.copyOf(removed.values())));
+    }
+
+    private Stream<GroupOrder> stagedOrders(String group) {
+        return reports.stream().flatMap(report -> report.staged().stream()).filter(order -> order.group()
+                .equals(group));
     }
 
     /** A catalog that lacks a group may only lag, so it takes a leftover, or a node that has left and gets none. */
@@ -193,9 +216,7 @@ public final class RecoveryPlanner {
 
     /** After a part of an earlier plan was executed, only that plan, or the catalog, still knows the number. */
     private int formerVoters(GroupDecision decision, GroupEntry entry) {
-        int planned = reports.stream()
-                .flatMap(report -> report.staged().stream())
-                .filter(order -> order.group().equals(decision.group()))
+        int planned = stagedOrders(decision.group())
                 .mapToInt(GroupOrder::voters)
                 .max()
                 .orElse(0);

@@ -34,6 +34,7 @@ class RecoveryPlannerTest {
 
     private final List<Copy> copies = new ArrayList<>();
     private final List<SurvivorReport.Unavailable> unavailable = new ArrayList<>();
+    private final List<GroupOrder> staged = new ArrayList<>();
     private final Catalog.State catalog = new Catalog.State(new TreeMap<>(), new TreeMap<>(), new ArrayList<>(), 9, 0);
 
     private static Configuration configuration(String members, long recoveries) {
@@ -108,8 +109,13 @@ class RecoveryPlannerTest {
     }
 
     private GroupDecision plan(String lost) {
+        return plan(lost, lost);
+    }
+
+    /** @param down the lost nodes that are not back on an empty disk */
+    private GroupDecision plan(String lost, String down) {
         List<SurvivorReport> reports = nodes("ABCDE").stream()
-                .filter(node -> !lost.contains(node))
+                .filter(node -> !down.contains(node))
                 .map(node -> new SurvivorReport(
                         new SurvivorReport.Node(node, node, "http://" + node + ":1"),
                         true,
@@ -117,7 +123,7 @@ class RecoveryPlannerTest {
                         node.equals("E") ? unavailable : List.of(),
                         Optional.of(catalog),
                         List.of(),
-                        List.of(),
+                        staged,
                         Set.of()))
                 .toList();
         List<GroupDecision> decisions = RecoveryPlanner.plan(reports, nodes(lost), Set.of());
@@ -482,6 +488,60 @@ class RecoveryPlannerTest {
         catalog.nodes().put("E", catalog.nodes().get("E").asStandby());
         assertThat(spares(plan("A"))).isEmpty();
         assertThat(spares(plan("AB"))).containsExactly("E");
+    }
+
+    @Test
+    void a_lost_spare_is_removed_if_the_earlier_plan_adds_it_after_the_reports() {
+        Configuration withSpare = stageSpareD();
+
+        GroupOrder order = plan("D").order();
+
+        assertThat(order.nextSteps(withSpare)).containsExactly(new ConfigurationChange.Remove(NodeId.of("D")));
+        assertThat(order.nextSteps(configuration("BC", 0))).isEmpty();
+    }
+
+    @Test
+    void a_lost_spare_that_is_a_member_already_is_removed_once() {
+        Configuration withSpare = stageSpareD();
+        new Disk("B", "").with(own -> own.members = withSpare).endsAt(11);
+
+        assertThat(plan("D").order().nextSteps(withSpare))
+                .containsExactly(new ConfigurationChange.Remove(NodeId.of("D")));
+    }
+
+    @Test
+    void a_lost_spare_is_removed_also_if_its_earlier_disk_is_still_a_member() {
+        Configuration withSpare = stageSpareD();
+        nodes("BC").forEach(node -> new Disk(node, "BCD").endsAt(10));
+
+        GroupOrder order = plan("D").order();
+
+        assertThat(List.of(configuration("BCD", 0), withSpare))
+                .allSatisfy(members -> assertThat(order.nextSteps(members))
+                        .containsExactly(new ConfigurationChange.Remove(NodeId.of("D"))));
+    }
+
+    @Test
+    void a_spare_that_runs_on_a_new_disk_stays_one_when_the_plan_is_repeated() {
+        Configuration withSpare = stageSpareD();
+
+        GroupDecision repeated = plan("AD", "A");
+
+        assertThat(spares(repeated)).containsExactly("D");
+        assertThat(repeated.order().nextSteps(withSpare)).isEmpty();
+    }
+
+    /** Stages a plan that has removed A from B and C, and has yet to add D. Returns the configuration after that step. */
+    private Configuration stageSpareD() {
+        register("BCD", "BCD");
+        nodes("BC").forEach(node -> new Disk(node, "ABC").endsAt(9));
+        list("id", "ABC", 2);
+        GroupOrder order = plan("A").order();
+        staged.add(order);
+        nodes("BC").forEach(node -> new Disk(node, "BC").endsAt(10));
+        List<Member> members = new ArrayList<>(configuration("BC", 0).members());
+        members.addAll(order.spares());
+        return Configuration.ofMembers(members);
     }
 
     /** Gives these nodes the kind of the group, and a copy of the catalog with these members. */
