@@ -12,6 +12,7 @@ import io.raftlite.client.doctor.MemberAdvice;
 import io.raftlite.client.doctor.MemberLists;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.Deadline;
+import io.raftlite.client.http.StreamingCall;
 import io.raftlite.client.text.Advice;
 import io.raftlite.client.text.Endpoint;
 import io.raftlite.client.text.Json;
@@ -177,7 +178,7 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
 
     /** Makes a change again and again while it is refused because of another one: the cluster makes one at a time. */
     private Members retryOnConflict(Supplier<Members> change, Deadline deadline) {
-        long lastIndex = -1;
+        long committedIndex = -1;
         while (true) {
             try {
                 return change.get();
@@ -185,15 +186,22 @@ public record MemberChanges(AdminRequests cluster, boolean isForced, OptionalLon
                 if (!refusal.code().equals("conflict") || deadline.left().toMillis() < NEEDED_MILLIS) {
                     throw refusal;
                 }
-                // The code "conflict" also has permanent causes. Only another change alters the member list.
+                // The code "conflict" also has permanent causes. It has one if the configuration was committed before
+                // the attempt, and is still the same.
                 Members now = members();
-                if (!now.joint() && now.index() == lastIndex) {
+                if (!now.joint() && now.index() == committedIndex) {
                     throw refusal;
                 }
-                lastIndex = now.index();
+                committedIndex = leaderStatus(deadline).hasSettledMembers() ? now.index() : -1;
             }
             cluster.pause(Duration.ofMillis(PAUSE_MILLIS));
         }
+    }
+
+    /** Returns {@link StatusResponse#NONE} if the request fails. */
+    private StatusResponse leaderStatus(Deadline deadline) {
+        return AdminRequests.await(
+                StreamingCall.status(cluster.send(ClientRequest.get(StatusResponse.PATH), deadline)));
     }
 
     /**

@@ -405,6 +405,19 @@ class AdminCommandsTest {
     }
 
     @Test
+    void change_waits_while_the_last_configuration_of_another_one_is_uncommitted() {
+        FakeNode.Response conflict = problem(409, "conflict", "not-applied", false);
+        FakeNode.Response list = members("A", "voter", "C", "voter");
+        node.on(MEMBERS, conflict, list, conflict, list, conflict, list, members("A", "voter"));
+        String uncommitted = "{\"role\":\"leader\",\"configurationIndex\":9,\"commitIndex\":8,\"members\":[]}";
+        node.on("/api/v1/status", new FakeNode.Response(200, uncommitted));
+
+        assertThat(run("members", "remove", "C", "--yes")).isEqualTo(0);
+
+        assertThat(posted(MEMBERS)).hasSize(4);
+    }
+
+    @Test
     void change_that_conflicts_with_something_else_is_refused_soon() {
         FakeNode.Response conflict = problem(409, "conflict", "not-applied", false);
         FakeNode.Response list = members("A", "voter", "C", "voter");
