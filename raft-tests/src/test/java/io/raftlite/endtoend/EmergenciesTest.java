@@ -161,11 +161,21 @@ class EmergenciesTest {
         assertThat(done("backup --verify " + BACKUPS)).contains("20 groups can be restored");
         startAll();
 
-        // No group has returned to B since it was lost.
-        ClientRun incomplete = run("restore backups/B");
+        ClientRun incomplete = run("restore " + incompleteBackups());
         assertThat(incomplete.exitCode()).as(incomplete.text()).isEqualTo(2);
         assertThat(incomplete.text()).contains("add the directory of the node", "nothing was done");
         assertThat(done("restore " + BACKUPS)).contains("restored 20 of 20 groups", "the cluster tolerates");
+    }
+
+    /** Returns the backups of a node that has never had some group. The lost node that was back first may have got all groups. */
+    private String incompleteBackups() {
+        return LOST.stream()
+                .map(node -> "backups/" + node)
+                .filter(backups -> GROUPS.stream()
+                        .anyMatch(group ->
+                                Files.notExists(directory.resolve(backups).resolve(group))))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the doctor's advice has put every group on every node"));
     }
 
     /** Writes to every group, and checks that its index has not gone back. */

@@ -61,9 +61,9 @@ class MaintenanceGuideTest {
         terminals.follow("guide/emergencies.md");
 
         terminals.type(READ);
-        terminals.type("raft-client doctor");
-        // The page recovers from B alone, and doctor accepts that B lags.
+        // A follower may still lag behind the restore, and the next page recovers from B alone.
         terminals.type("raft-client health --wait --all");
+        terminals.type("raft-client doctor");
         terminals.follow("reference/recovery.md");
     }
 

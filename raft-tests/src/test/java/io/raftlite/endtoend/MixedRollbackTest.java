@@ -120,12 +120,17 @@ class MixedRollbackTest {
         client("recover --lost C --yes");
         // The next --peers omit C. A node with one other voter refuses that while it still knows C as a member.
         for (String name : cluster.names()) {
-            cluster.await(name + " to remove C from the catalog", () -> catalogMembers(name) == 2);
+            cluster.await(
+                    name + " to remove C from the catalog",
+                    () -> cluster.members(name, "_catalog").size() == 2);
         }
         restart(Jars.nodeJar());
         goBack();
 
         // All groups lose their majority. The earlier release finds the plan.
+        cluster.await(
+                "the first plan to add B", () -> cluster.members("A", "orders").size() == 2);
+        cluster.awaitSettled();
         String key = nextKey();
         List<String> counts = incrementAll(key);
         lose("B");
@@ -160,12 +165,6 @@ class MixedRollbackTest {
     private void lose(String name) throws InterruptedException {
         cluster.process(name).kill();
         cluster.forget(name);
-    }
-
-    private int catalogMembers(String name) {
-        return cluster.get(name, "/groups/_catalog/api/v1/status", RunningProcess.LIMIT)
-                .map(response -> requireOk(response).getAsJsonArray("members").size())
-                .orElse(0);
     }
 
     private void snapshot() throws IOException, InterruptedException {

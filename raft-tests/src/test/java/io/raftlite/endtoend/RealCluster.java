@@ -392,7 +392,11 @@ public final class RealCluster implements AutoCloseable {
     }
 
     Optional<JsonObject> status(String name) {
-        return get(name, "/api/v1/status", Duration.ofSeconds(2))
+        return status(name, "");
+    }
+
+    private Optional<JsonObject> status(String name, String groupPath) {
+        return get(name, groupPath + "/api/v1/status", Duration.ofSeconds(2))
                 .map(response -> JsonParser.parseString(response.body()).getAsJsonObject());
     }
 
@@ -456,8 +460,17 @@ public final class RealCluster implements AutoCloseable {
 
     /** Returns the kinds of the members by their URL, as a node sees them. */
     Map<String, String> members(String name) {
+        return kinds(status(name));
+    }
+
+    /** Like {@link #members(String)}, for one group; empty while the node does not run it. */
+    Map<String, String> members(String name, String group) {
+        return kinds(status(name, "/groups/" + group).filter(status -> status.has("members")));
+    }
+
+    private static Map<String, String> kinds(Optional<JsonObject> response) {
         TreeMap<String, String> kinds = new TreeMap<>();
-        status(name).ifPresent(status -> status.getAsJsonArray("members")
+        response.ifPresent(status -> status.getAsJsonArray("members")
                 .forEach(member -> kinds.put(
                         member.getAsJsonObject().get("url").getAsString(),
                         member.getAsJsonObject().get("kind").getAsString())));
