@@ -311,8 +311,10 @@ class ScalingTest {
         awaitDoctor("members repair raft-lite-2");
         assertThat(statusCode(2, startupProbe)).isEqualTo(503);
 
-        runClient("members remove raft-lite-2 --yes --force");
+        // The pod asks to be added once a second, so after the removal it would join with the volume that it is about
+        // to lose.
         loseVolume(2);
+        runClient("members remove raft-lite-2 --yes --force");
         pods.put(2, run(start, 2));
 
         awaitProbe(2, startupProbe);
