@@ -38,6 +38,9 @@ final class GroupCopy {
     /** The index of its configuration when the majority was lost. */
     long lostConfigurationIndex;
 
+    /** Its cluster id when the majority was lost; empty if it has begun since. */
+    String lostCluster = "";
+
     /** The term of the leader whose log begins with the whole log of this copy; 0 if unknown. */
     long lastTerm;
 
@@ -128,6 +131,11 @@ final class GroupCopy {
 
     boolean isDestroyed() {
         return state == State.WIPED || state == State.LOST;
+    }
+
+    /** Returns whether it has applied a plan since the last loss of the majority. */
+    boolean isRecoveredSinceLoss() {
+        return !lostCluster.isEmpty() && !lostCluster.equals(cluster);
     }
 
     boolean isRecovered() {

@@ -312,10 +312,13 @@ final class LifecycleRecovery {
         }
     }
 
-    /** A node that is down or starting may have applied its plan before the checker has seen that. */
+    /**
+     * A node that is down or starting may have applied its plan before the checker has seen that. The last plan does not name the
+     * groups that an earlier attempt has recovered.
+     */
     private boolean mayHaveApplied(NodeId survivor) {
         return run.host(survivor).copies().stream()
-                .anyMatch(copy -> !copy.runs() || planned.containsValue(copy.cluster));
+                .anyMatch(copy -> !copy.runs() || copy.isRecoveredSinceLoss() || planned.containsValue(copy.cluster));
     }
 
     private void restart(LifecycleHost host) {

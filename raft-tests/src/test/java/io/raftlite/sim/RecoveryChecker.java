@@ -80,6 +80,7 @@ final class RecoveryChecker {
                 noteKept(copy);
                 copy.isSurvivor |= copy.isKept();
                 copy.lostConfigurationIndex = copy.status.configurationIndex();
+                copy.lostCluster = copy.cluster;
             }
             group.isCutOff = group.lacksMajority(survivors::contains);
             // The group may be recovered before the catalog is.
