@@ -65,7 +65,9 @@ class LifecycleFaultsTest {
             17_987_170_880_505L,
             17_987_170_880_535L,
             17_987_470_080_277L,
-            17_987_470_080_313L);
+            17_987_470_080_313L,
+            17_987_560_850_423L,
+            17_987_560_850_429L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 

@@ -295,7 +295,30 @@ final class LifecycleRepairs {
                                 .ifPresent(copy -> copy.host.crash(random.between(0, 3 * SECOND))));
     }
 
+    /** An empty member cannot start a fixed group that its contact lacks. The manual demands a contact that has it. */
+    private void replaceContactWithoutFixedGroup(LifecycleHost host) {
+        if (host.contact() == null
+                || run.settings().fixedNodes().contains(host.contact().value())) {
+            return;
+        }
+        before.forEach((group, members) -> {
+            if (!group.isRunTime
+                    && group != checker.root()
+                    && members.contains(host.id())
+                    && host.copy(group.name) == null) {
+                members.voters().stream()
+                        .filter(voter -> !victims.contains(run.host(voter)))
+                        .findFirst()
+                        .ifPresent(contact -> {
+                            host.crash(0);
+                            host.install(contact, 0);
+                        });
+            }
+        });
+    }
+
     private void followAdvice(LifecycleHost host, boolean mayBeInterrupted) {
+        replaceContactWithoutFixedGroup(host);
         if (host.isCondemned() && host.hasWrongData()) {
             moveAside(host, MemoryVolume.DATA);
             return;
