@@ -187,6 +187,7 @@ final class LifecycleChecker {
         copy.state = GroupCopy.State.KEPT;
         copy.cluster = id;
         host.add(copy);
+        oldCopies.begins(copy);
         run.note(() ->
                 copy + " begins as " + (copy.isFounder ? "a founder" : "a joiner") + ", incarnation " + incarnation);
         run.nemesis().aimAt(copy);

@@ -67,7 +67,8 @@ class LifecycleFaultsTest {
             17_987_470_080_277L,
             17_987_470_080_313L,
             17_987_560_850_423L,
-            17_987_560_850_429L);
+            17_987_560_850_429L,
+            17_987_560_850_572L);
 
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 
