@@ -38,9 +38,7 @@ class ClientCommandsTest {
             cluster.awaitSettled();
             assertThat(cluster.members(leader)).containsEntry(cluster.url("D"), "learner");
             done(cluster, "members", "promote", cluster.url("D"));
-            cluster.await(
-                    "D to vote", () -> "voter".equals(cluster.members(leader).get(cluster.url("D"))));
-            cluster.awaitSettled();
+            assertThat(cluster.members(leader)).containsEntry(cluster.url("D"), "voter");
 
             String old = cluster.otherThan(leader);
             cluster.prepare("E", leader);
@@ -149,7 +147,6 @@ class ClientCommandsTest {
             assertThat(cluster.awaitLeader()).isEqualTo(successor);
             assertThat(done(cluster, "leader")).contains(cluster.url(successor));
 
-            cluster.awaitSettled();
             assertThat(done(cluster, "snapshot", leader)).contains("snapshot of index", "bytes");
             assertThat(snapshotIndex(cluster, leader)).isPositive();
             assertThat(snapshotIndex(cluster, successor)).isZero();

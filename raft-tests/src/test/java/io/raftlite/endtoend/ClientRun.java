@@ -17,6 +17,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A command of {@code raft-client} that has run to its end. It runs in the test's JVM unless it {@linkplain #needsProcess
@@ -43,6 +45,10 @@ record ClientRun(int exitCode, List<String> lines) {
             "--tls-key-password-file", "RAFT_TLS_KEY_PASSWORD_FILE",
             "--token-file", "RAFT_TOKEN_FILE");
 
+    /** These leave work to the nodes. {@code recover} is not among them, because it takes effect at the next start. */
+    private static final Pattern ADMINISTRATIVE =
+            Pattern.compile(" ((members|groups) (?!list )[a-z]+|transfer|drain|restore) ");
+
     /** The limit for a command that hangs; the longest ones move dozens of groups. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -50,8 +56,17 @@ record ClientRun(int exitCode, List<String> lines) {
         return String.join("\n", lines);
     }
 
-    /** Runs a command without input, as if in this working directory and with these additional variables. */
+    /**
+     * Runs a command without input, as if in this working directory and with these additional variables. If an administrative command
+     * succeeds, this waits until the members have settled, so that the test's next step does not race with their background work.
+     */
     static ClientRun of(Path directory, List<String> arguments, Map<String, String> environment)
+            throws InterruptedException {
+        return withoutSettling(directory, arguments, environment).settle(directory, arguments, environment);
+    }
+
+    /** Like {@link #of}, for a cluster that cannot settle, or a test of what happens before it has. */
+    static ClientRun withoutSettling(Path directory, List<String> arguments, Map<String, String> environment)
             throws InterruptedException {
         if (needsProcess(arguments)) {
             return inProcess(Jars.clientJar(), directory, arguments, environment);
@@ -63,7 +78,39 @@ record ClientRun(int exitCode, List<String> lines) {
     static ClientRun ofRelease(Path jar, Path directory, List<String> arguments) throws InterruptedException {
         return jar.equals(Jars.clientJar())
                 ? of(directory, arguments, Map.of())
-                : inProcess(jar, directory, arguments, Map.of());
+                : inProcess(jar, directory, arguments, Map.of()).settle(directory, arguments, Map.of());
+    }
+
+    private ClientRun settle(Path directory, List<String> arguments, Map<String, String> environment) {
+        if (exitCode == 0 && isAdministrative(arguments)) {
+            Map<String, String> variables = variables(directory, withOptions(environment, arguments));
+            SettledCheck.awaitMembers(
+                    ClusterProbe.of(variables),
+                    List.of(variables.get("RAFT_ENDPOINTS").split(",", -1)),
+                    () -> "if that is right after " + arguments + ", use withoutSettling. It printed:\n" + text());
+        }
+        return this;
+    }
+
+    static boolean isAdministrative(List<String> arguments) {
+        return ADMINISTRATIVE.matcher(" " + String.join(" ", arguments) + " ").find();
+    }
+
+    /** Returns the variables, overridden by the options that have the same meaning. */
+    private static Map<String, String> withOptions(Map<String, String> environment, List<String> arguments) {
+        Map<String, String> variables = new HashMap<>(environment);
+        List<String> words = arguments.stream()
+                .flatMap(word -> Stream.of(word.split("=", 2)))
+                .toList();
+        for (int i = 1; i < words.size(); i++) {
+            String option = words.get(i - 1);
+            if (option.equals("-e") || option.equals("--endpoints")) {
+                variables.put("RAFT_ENDPOINTS", words.get(i));
+            } else if (VARIABLES_OF_FILE_OPTIONS.containsKey(option)) {
+                variables.put(VARIABLES_OF_FILE_OPTIONS.get(option), words.get(i));
+            }
+        }
+        return variables;
     }
 
     static boolean needsProcess(List<String> arguments) {

@@ -2,11 +2,13 @@ package io.raftlite.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which commands of the tests and of the manual keep their process, or their shell. */
+/** Which commands of the tests and of the manual keep their process, or their shell, and after which the cluster settles. */
 class ClientRunTest {
     @ParameterizedTest
     @ValueSource(
@@ -33,6 +35,21 @@ class ClientRunTest {
             })
     void a_line_that_a_shell_would_change_is_left_to_the_shell(String line) {
         assertThat(Readme.clientArguments(line)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--group orders members remove D --yes, true",
+        "groups create orders, true",
+        "transfer, true",
+        "restore monday, true",
+        "members list, false",
+        "groups -o json, false",
+        "recover --lost A --yes, false",
+        "get drained, false"
+    })
+    void only_a_command_that_leaves_work_to_the_nodes_is_administrative(String line, boolean expected) {
+        assertThat(ClientRun.isAdministrative(List.of(line.split(" ", -1)))).isEqualTo(expected);
     }
 
     @Test

@@ -139,7 +139,6 @@ class DoctorAdviceTest {
         followAdvice(advice);
 
         assertThat(advice).contains("members promote D").doesNotContain("raft-node");
-        cluster.awaitSettled();
         assertHealthy();
     }
 
@@ -168,7 +167,6 @@ class DoctorAdviceTest {
     @Test
     void leftovers_are_named_and_go() throws Exception {
         run("groups create old");
-        cluster.awaitSettled();
         cluster.process("C").terminate();
         Path data = cluster.data("C").resolve("groups/old");
         copy(data, directory.resolve("copy"));

@@ -96,7 +96,6 @@ class GroupsGuideTest {
         follow(Readme.read(GUIDE).onPorts(ports));
         follow(Readme.read(REFERENCE).onPorts(ports).section("Create, move, delete"));
         run(List.of("members", "remove", "D", "--yes"), Optional.empty());
-        awaitHealth();
         List<String> remove = List.of("members", "remove", "C", "--yes");
 
         ClientRun removal = client(remove);

@@ -61,8 +61,6 @@ class MaintenanceGuideTest {
         terminals.follow("guide/emergencies.md");
 
         terminals.type(READ);
-        // A follower may still lag behind the restore, and the next page recovers from B alone.
-        terminals.type("raft-client health --wait --all");
         terminals.type("raft-client doctor");
         terminals.follow("reference/recovery.md");
     }

@@ -208,8 +208,9 @@ class OneAddressTest {
         return RunningProcess.start(directory, command, environment);
     }
 
+    /** The proxy chooses another node for each request, so its address cannot show whether one node has settled. */
     private ClientRun exit(String arguments) throws InterruptedException {
-        return ClientRun.of(directory, List.of(arguments.split(" ", -1)), environment);
+        return ClientRun.withoutSettling(directory, List.of(arguments.split(" ", -1)), environment);
     }
 
     /** Runs a command that must succeed, and returns its output. */

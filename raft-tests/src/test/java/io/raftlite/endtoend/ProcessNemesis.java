@@ -147,7 +147,7 @@ final class ProcessNemesis {
         joining.kill();
         cluster.await(id + " to be removed", () -> {
             try {
-                ClientRun removal = cluster.client("members", "remove", id, "--yes");
+                ClientRun removal = cluster.clientWithoutSettling("members", "remove", id, "--yes");
                 return removal.exitCode() == 0 || removal.text().contains(id + " is not a member");
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();

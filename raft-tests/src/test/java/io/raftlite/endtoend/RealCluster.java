@@ -53,8 +53,7 @@ public final class RealCluster implements AutoCloseable {
         RunningProcess start(RealCluster cluster, String name);
     }
 
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+    private static final HttpClient HTTP = ClusterProbe.PLAIN.http();
 
     private final Path directory;
     private List<String> options;
@@ -340,9 +339,14 @@ public final class RealCluster implements AutoCloseable {
         return process;
     }
 
-    /** Runs the command line client to its end, in this JVM if it can. */
+    /** Runs the command line client to its end, in this JVM if it can. After an administrative command, the cluster settles. */
     ClientRun client(String... arguments) throws InterruptedException {
         return ClientRun.of(directory, withEndpoints(arguments), Map.of());
+    }
+
+    /** Like {@link #client}, for a cluster that cannot settle, or a test of what happens before it has. */
+    ClientRun clientWithoutSettling(String... arguments) throws InterruptedException {
+        return ClientRun.withoutSettling(directory, withEndpoints(arguments), Map.of());
     }
 
     private List<String> withEndpoints(String... arguments) {
@@ -402,17 +406,7 @@ public final class RealCluster implements AutoCloseable {
 
     /** Returns the response of a node; empty if there is none in time. */
     Optional<HttpResponse<String>> get(String name, String path, Duration timeout) {
-        try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(url(name) + path))
-                    .timeout(timeout)
-                    .build();
-            return Optional.of(HTTP.send(request, HttpResponse.BodyHandlers.ofString()));
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(interrupted);
-        }
+        return ClusterProbe.PLAIN.get(url(name) + path, timeout);
     }
 
     HttpResponse<String> submit(String name, String command) throws IOException, InterruptedException {
@@ -495,15 +489,7 @@ public final class RealCluster implements AutoCloseable {
 
     private void awaitSettled(List<String> running) {
         assertThat(running).as(this::logs).isNotEmpty();
-        SettledCheck check = new SettledCheck(this);
-        try {
-            Awaitility.await()
-                    .atMost(RunningProcess.LIMIT)
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> check.passes(running));
-        } catch (ConditionTimeoutException inVain) {
-            throw new AssertionError("not settled: " + check.reason() + "; the nodes said:\n" + logs(), inVain);
-        }
+        SettledCheck.awaitNodes(running.stream().map(this::url).toList(), () -> "the nodes said:\n" + logs());
     }
 
     /** Waits for a leader that all running nodes agree on, and returns its name. */

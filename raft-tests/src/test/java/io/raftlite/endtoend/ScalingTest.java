@@ -114,17 +114,21 @@ class ScalingTest {
         environment.put("RAFT_ZONE", "");
         environment.put("RAFT_BOOTSTRAP", bootstrap);
         environment.put("RAFT_GROUPS", String.valueOf(hasGroups));
-        secured.forEach((name, value) -> environment.put(
-                name,
-                value.replace("$(RAFT_ID)", "raft-lite-" + pod)
-                        .replace("$(RAFT_ADVERTISE)", url(pod))
-                        .replace("/etc/raft-lite", directory + "/secret")
-                        .replace("/backups", directory + "/backups")));
+        environment.putAll(securedVariables(pod));
         if (script.equals(beforeStop) && secured.isEmpty()) {
             environment.put("RAFT_ENDPOINTS", url(pod));
         }
         String here = script.replace("/data/", data + "/").replace("raft-lite:5000", "localhost:" + ports.get(service));
         return RunningProcess.start(directory, List.of("sh", "-c", here), environment);
+    }
+
+    private Map<String, String> securedVariables(int pod) {
+        Map<String, String> variables = new HashMap<>(secured);
+        variables.replaceAll((name, value) -> value.replace("$(RAFT_ID)", "raft-lite-" + pod)
+                .replace("$(RAFT_ADVERTISE)", url(pod))
+                .replace("/etc/raft-lite", directory + "/secret")
+                .replace("/backups", directory + "/backups"));
+        return variables;
     }
 
     private static void awaitVoters(ClusterAdmin admin, int voters) {
@@ -152,6 +156,8 @@ class ScalingTest {
 
     private void runClient(String command) throws Exception {
         requireSuccess(run("raft-client -e " + url(service) + " " + command, service));
+        SettledCheck.awaitMembers(
+                ClusterProbe.of(securedVariables(service)), List.of(url(service)), () -> "after " + command);
     }
 
     private static void requireSuccess(RunningProcess script) throws InterruptedException {

@@ -1,12 +1,10 @@
 package io.raftlite.endtoend;
 
-import com.google.gson.JsonParser;
 import io.raftlite.protocol.CatalogResponse;
 import io.raftlite.protocol.GroupNode;
 import io.raftlite.protocol.GroupsResponse;
 import io.raftlite.protocol.LeaderInfo;
 import io.raftlite.protocol.MemberInfo;
-import io.raftlite.protocol.RecordJson;
 import io.raftlite.protocol.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,11 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
-/** Decides whether a cluster has settled, for one call of {@link RealCluster#awaitSettled}. It only reads, so it changes no index. */
+/** Waits until a cluster has settled, as {@link RealCluster#awaitSettled} defines that. It only reads, so it changes no index. */
 final class SettledCheck {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
     /** Ends a check at the first thing that has not settled. */
     private static final class UnsettledException extends Exception {
         UnsettledException(String reason) {
@@ -28,23 +27,43 @@ final class SettledCheck {
         }
     }
 
-    private final RealCluster cluster;
+    private final ClusterProbe probe;
+
+    /** Whether a node may run a group of which it is no member, and a member may be joining that does not run. */
+    private final boolean allowsAbsentees;
 
     /** The first commit index that was seen, by the path of its group. Under load, no follower might ever have the latest one. */
     private final Map<String, Long> committed = new HashMap<>();
 
     private String reason = "no check has ended";
 
-    SettledCheck(RealCluster cluster) {
-        this.cluster = cluster;
+    private SettledCheck(ClusterProbe probe, boolean allowsAbsentees) {
+        this.probe = probe;
+        this.allowsAbsentees = allowsAbsentees;
     }
 
-    /** Returns why the last check has failed. */
-    String reason() {
-        return reason;
+    /** Waits for all nodes at these URLs, which must become members. */
+    static void awaitNodes(List<String> urls, Supplier<String> context) {
+        new SettledCheck(ClusterProbe.PLAIN, false).await(() -> urls, context);
     }
 
-    boolean passes(List<String> running) {
+    /** Waits for the members that respond. A command may have removed a node that still runs, or added one that has not started. */
+    static void awaitMembers(ClusterProbe probe, List<String> endpoints, Supplier<String> context) {
+        new SettledCheck(probe, true).await(() -> probe.respondingMembers(endpoints), context);
+    }
+
+    private void await(Supplier<List<String>> running, Supplier<String> context) {
+        try {
+            Awaitility.await()
+                    .atMost(RunningProcess.LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> passes(running.get()));
+        } catch (ConditionTimeoutException inVain) {
+            throw new AssertionError("not settled: " + reason + "; " + context.get(), inVain);
+        }
+    }
+
+    private boolean passes(List<String> running) {
         try {
             check(running);
             return true;
@@ -55,8 +74,10 @@ final class SettledCheck {
     }
 
     private void check(List<String> running) throws UnsettledException {
+        require(!running.isEmpty(), "no leader responds");
         // A node with groups has a status only for each group.
-        if (find(running.get(0), StatusResponse.PATH, StatusResponse.class).isPresent()) {
+        if (probe.find(running.get(0) + StatusResponse.PATH, StatusResponse.class)
+                .isPresent()) {
             checkGroup("", running, Set.of());
             return;
         }
@@ -112,22 +133,28 @@ final class SettledCheck {
             String name = member.name();
             boolean runs = statuses.containsKey(member.id());
             require(runs || !runningIds.contains(member.id()), name + " has not started");
-            require(Set.of("voter", "learner").contains(member.kind()), name + " is " + member.kind());
+            require(
+                    Set.of("voter", "learner").contains(member.kind()) || (allowsAbsentees && !runs),
+                    name + " is " + member.kind());
             require(!runs || member.incarnation().orElse(1) != 0, name + " is not bound to its disk");
         }
         // A leader that is not ready may not have committed the entries of earlier terms yet.
         requireReady(leader);
         long index = committed.computeIfAbsent(path, first -> leader.commitIndex());
+        List<String> members = leader.members().stream().map(MemberInfo::id).toList();
         for (StatusResponse status : statuses.values()) {
-            checkMember(status, leader, index);
+            if (members.contains(status.id())) {
+                checkMember(status, leader, index);
+            } else {
+                require(allowsAbsentees, status.name() + " is no member");
+            }
         }
-        return leader.members().stream().map(MemberInfo::id).toList();
+        return members;
     }
 
     private static void checkMember(StatusResponse status, StatusResponse leader, long index)
             throws UnsettledException {
         String name = status.name();
-        require(leader.members().stream().anyMatch(member -> member.id().equals(status.id())), name + " is no member");
         require(
                 status.term() == leader.term()
                         && status.leader().map(LeaderInfo::id).equals(Optional.of(leader.id())),
@@ -182,14 +209,8 @@ final class SettledCheck {
     }
 
     private <T extends Record> T read(String node, String path, Class<T> type) throws UnsettledException {
-        return find(node, path, type).orElseThrow(() -> new UnsettledException(node + " does not serve " + path));
-    }
-
-    private <T extends Record> Optional<T> find(String node, String path, Class<T> type) {
-        return cluster.get(node, path, TIMEOUT)
-                .filter(response -> response.statusCode() == 200)
-                .map(response -> RecordJson.read(
-                        type, JsonParser.parseString(response.body()).getAsJsonObject()));
+        return probe.find(node + path, type)
+                .orElseThrow(() -> new UnsettledException(node + " does not serve " + path));
     }
 
     private static void require(boolean condition, String reason) throws UnsettledException {
