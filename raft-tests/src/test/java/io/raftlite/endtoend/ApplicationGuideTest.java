@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the programs of the guide for applications, each in its own process, and kills one of them. */
-@Tag("long")
+@Tag("manual")
 class ApplicationGuideTest {
     private static final String GUIDE = "raft-node/docs/guide/embed.md";
     private static final String REFERENCE = "raft-node/docs/reference/your-application.md";

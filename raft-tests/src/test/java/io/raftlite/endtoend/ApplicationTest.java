@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client in another process works with three members that run a state machine of their own. */
-@Tag("long")
+@Tag("manual")
 class ApplicationTest {
     private static final int COMMANDS_AFTERWARDS = 500;
     private static final int IN_FLIGHT = 32;

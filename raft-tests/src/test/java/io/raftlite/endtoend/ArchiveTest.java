@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The archive that {@code mvn package} makes for machines that run nodes. */
-@Tag("long")
+@Tag("packaging")
 class ArchiveTest {
     /** Matches a relative Markdown link, without its fragment. */
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s:]+)(?:#[^)]*)?\\)");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the client's jar, with real nodes. */
-@Tag("long")
+@Tag("operations")
 class ClientCommandsTest {
     private static final int KEYS = 30;
 

@@ -34,7 +34,7 @@ class ClientGuideTest {
     private final URI address = URI.create("http://localhost:" + port);
 
     @Test
-    @Tag("long")
+    @Tag("manual")
     void the_programs_compile_and_the_first_prints_what_the_guide_says() throws Exception {
         Readme guide = Readme.read(GUIDE, REFERENCE).onPorts(List.of(port));
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
@@ -52,7 +52,7 @@ class ClientGuideTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("manual")
     void the_first_program_counts_each_visit_once_while_leaders_are_killed() throws Exception {
         try (RealCluster cluster = new RealCluster(directory, 3)) {
             cluster.startAll();
@@ -80,7 +80,7 @@ class ClientGuideTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("manual")
     void the_log_shows_at_debug_level_what_was_tried() {
         Logger logger = (Logger) LoggerFactory.getLogger("io.raftlite.client");
         ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many clients, each with its session, while their nodes stop and restart. */
-@Tag("long")
+@Tag("faults")
 class ClientLoadTest {
     private static final int CLIENTS = 100;
     private static final int COUNTERS = 10;

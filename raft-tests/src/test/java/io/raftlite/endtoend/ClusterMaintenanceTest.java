@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A long-running cluster: members come and go, nodes restart one by one, disks are lost, backups are restored. */
-@Tag("long")
+@Tag("operations")
 class ClusterMaintenanceTest {
     private static final String[] SMALL_SNAPSHOTS = {"--snapshot-bytes", "300KB"};
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks, elections and watches at the command line, with a real node. */
-@Tag("long")
+@Tag("operations")
 class CoordinationCommandsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

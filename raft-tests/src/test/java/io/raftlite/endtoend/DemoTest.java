@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demo as its user sees it: real processes, broken by its commands. */
-@Tag("long")
+@Tag("manual")
 class DemoTest {
     private static final int PORTS = 4;
 

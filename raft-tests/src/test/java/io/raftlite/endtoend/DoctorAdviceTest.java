@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Executes the commands that {@code doctor} prints for nodes with {@code --groups}, with nothing added but {@code --yes}. */
-@Tag("long")
+@Tag("operations")
 class DoctorAdviceTest {
     private static final Pattern COMMAND = Pattern.compile("raft-(?:client|node) (?:[^;,\n]|,(?! ))+");
 

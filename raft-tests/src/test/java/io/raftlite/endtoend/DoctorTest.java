@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A user who knows only {@code raft-client doctor} finds the right command for each fault. Faults that need their own
  * disk are in {@link DiskFullTest}, those that need an old copy of the data in {@link ClusterMaintenanceTest}.
  */
-@Tag("long")
+@Tag("operations")
 class DoctorTest {
     private static final List<String> NAMES = List.of("A", "B", "C");
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs programs from the documents, and compares their output with the comment in each. */
-@Tag("long")
+@Tag("manual")
 class DocumentedProgramsTest {
     @TempDir
     Path directory;

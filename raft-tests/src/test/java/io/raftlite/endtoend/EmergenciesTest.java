@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Five processes with TLS, tokens and 20 groups lose their majority, and then all disks. The test types what the manual and the
  * client say. A to D found the cluster, and E joins it.
  */
-@Tag("long")
+@Tag("operations")
 class EmergenciesTest {
     private static final List<String> NODES = List.of("A", "B", "C", "D", "E");
     private static final List<String> FOUNDERS = NODES.subList(0, 4);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with a limit of 300 file descriptors, of which 120 are for clients. */
-@Tag("long")
+@Tag("faults")
 class FileDescriptorLimitTest {
     private final int port = FreePorts.next();
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first steps of a new user: real processes of the built jars, killed with {@code kill -9}. */
-@Tag("long")
+@Tag("manual")
 class FirstStepsTest {
     @TempDir
     Path directory;

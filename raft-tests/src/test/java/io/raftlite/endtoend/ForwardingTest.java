@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The response of a node that has forwarded a request to a leader which fails before it responds. */
-@Tag("long")
+@Tag("faults")
 @ExtendWith(SkipReason.class)
 class ForwardingTest {
     @TempDir

@@ -170,7 +170,7 @@ class FromZooKeeperOrEtcdTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("manual")
     void python_renews_through_the_loss_of_a_node_and_notices_the_loss_of_the_majority() throws Exception {
         try (LocalCluster own = new LocalCluster();
                 RaftClient java = own.client();

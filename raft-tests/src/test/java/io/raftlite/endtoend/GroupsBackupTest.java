@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for all groups, with real processes and a member down. */
-@Tag("long")
+@Tag("operations")
 class GroupsBackupTest {
     @TempDir
     Path directory;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the shop of the page on groups, and kills the leader of one of them. */
-@Tag("jvm")
+@Tag("manual")
 class GroupsGuideTest {
     private static final String GUIDE = "raft-node/docs/guide/groups.md";
     private static final String REFERENCE = "raft-node/docs/reference/groups.md";
@@ -39,6 +39,7 @@ class GroupsGuideTest {
     }
 
     @Test
+    @Tag("smoke")
     void both_groups_continue_when_the_leader_of_one_is_killed() throws Exception {
         Readme guide = Readme.read(REFERENCE).onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
@@ -73,7 +74,6 @@ class GroupsGuideTest {
     }
 
     @Test
-    @Tag("long")
     void counters_in_32_parts_survive_the_end_of_all_nodes() throws Exception {
         Readme guide = Readme.read(REFERENCE).onPorts(ports);
         JavaPrograms programs = JavaPrograms.compile(guide.blocks("java"), directory);
@@ -91,7 +91,6 @@ class GroupsGuideTest {
     }
 
     @Test
-    @Tag("long")
     void a_cluster_with_zones_grows_and_shrinks_and_then_says_what_its_groups_tolerate() throws Exception {
         follow(Readme.read(GUIDE).onPorts(ports));
         follow(Readme.read(REFERENCE).onPorts(ports).section("Create, move, delete"));
@@ -150,7 +149,6 @@ class GroupsGuideTest {
     }
 
     @Test
-    @Tag("long")
     void a_program_creates_a_tenant_and_a_dead_node_is_replaced_in_all_groups() throws Exception {
         Readme guide = Readme.read(GUIDE).onPorts(ports);
         String joining = guide.blocks("java")

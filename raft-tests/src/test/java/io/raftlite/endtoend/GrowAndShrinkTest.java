@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grows a cluster of real processes from three nodes to six, in three zones, and shrinks it again, under load. */
-@Tag("long")
+@Tag("operations")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class GrowAndShrinkTest {
     private static final Map<String, String> ZONES =

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One node of three runs, but cannot work. The others take writes, the node is not ready if it cannot serve, and {@code doctor} names
  * it and the cause. The time until the next write is printed; {@code StallPhase} checks its limit on simulated time.
  */
-@Tag("long")
+@Tag("faults")
 class HalfFailuresTest {
 
     private interface Step {

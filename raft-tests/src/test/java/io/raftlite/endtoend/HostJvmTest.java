@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the JVM of an application before and after it has had a node with many groups, and a client. */
-@Tag("long")
+@Tag("packaging")
 class HostJvmTest {
     private static final String PROGRAM = """
         import io.raftlite.client.RaftClient;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs node and client with the modules that the manual names for jlink; {@code --limit-modules} hides the others. */
-@Tag("long")
+@Tag("packaging")
 class JlinkTest {
     private static final String EC = "jdk.crypto.ec";
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the job queue of the page about timers, each member in a process of its own. */
-@Tag("long")
+@Tag("manual")
 class JobQueueGuideTest {
     private static final List<String> MEMBERS = List.of("A", "B", "C");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script {@code raft-node}, as someone installs it: beside the jar. */
-@Tag("long")
+@Tag("packaging")
 class LauncherTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 

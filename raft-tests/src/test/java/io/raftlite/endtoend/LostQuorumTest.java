@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two of three disks are lost: recovering the third node with {@code raft-node recover}, and refusing the others. */
-@Tag("long")
+@Tag("operations")
 class LostQuorumTest {
     private static final int KEYS = 20;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the guide's pages about operation, for plain nodes and for groups. */
-@Tag("jvm")
+@Tag("manual")
 class MaintenanceGuideTest {
     private static final String WRITE_TO_A_GROUP = """
         raft-client health --wait --all
@@ -34,6 +34,7 @@ class MaintenanceGuideTest {
     }
 
     @Test
+    @Tag("smoke")
     void a_cluster_is_started_restarted_changed_and_restored() throws Exception {
         terminals.follow("guide/start.md", "guide/routine.md");
 
@@ -52,7 +53,6 @@ class MaintenanceGuideTest {
     }
 
     @Test
-    @Tag("long")
     void a_cluster_survives_each_emergency() throws Exception {
         terminals.follow("guide/start.md");
         terminals.type("raft-client backup monday"); // with the one key that routine.md shows
@@ -66,7 +66,6 @@ class MaintenanceGuideTest {
     }
 
     @Test
-    @Tag("long")
     void routine_work_is_the_same_with_groups() throws Exception {
         terminals.startWithGroups();
         terminals.type(WRITE_TO_A_GROUP);
@@ -78,7 +77,6 @@ class MaintenanceGuideTest {
     }
 
     @Test
-    @Tag("long")
     void emergencies_are_the_same_with_groups() throws Exception {
         terminals.startWithGroups();
         terminals.type(WRITE_TO_A_GROUP + "raft-client backup monday");

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes with a heap of 128 MB, whose clients take all that they can get. */
-@Tag("long")
+@Tag("faults")
 @Timeout(1_800)
 class MemoryLimitsTest {
     private static final HttpClient HTTP =

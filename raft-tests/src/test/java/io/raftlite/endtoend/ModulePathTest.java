@@ -56,7 +56,7 @@ class ModulePathTest {
     Path directory;
 
     @Test
-    @Tag("long")
+    @Tag("packaging")
     void a_module_serves_routes_of_its_own() throws Exception {
         String output = run(without("client", declaration()), without("RaftClient", PROGRAM));
 

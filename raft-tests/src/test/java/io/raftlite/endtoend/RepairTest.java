@@ -51,7 +51,7 @@ class RepairTest {
     /** One cluster takes all its cases, so each also follows an earlier repair. */
     @ParameterizedTest(name = "with groups: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("long")
+    @Tag("operations")
     void one_command_repairs_each_disk_of_a_leader_and_of_a_follower_and_loses_nothing(boolean groups)
             throws Exception {
         start(groups);
@@ -90,7 +90,7 @@ class RepairTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("operations")
     void a_sound_member_is_refused_and_so_is_a_repair_without_a_majority_of_the_others() throws Exception {
         start(false);
         ClientRun ofSound = cluster.client("members", "repair", "C", "--yes");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All nodes are restarted one by one, while clients write and read: no request fails, and each command is applied once.
  * {@code -Draft.restart.rounds=N} restarts each node N times.
  */
-@Tag("long")
+@Tag("operations")
 @ExtendWith(SkipReason.class)
 class RollingRestartTest {
     private static final int ROUNDS = Integer.getInteger("raft.restart.rounds", 1);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The layouts of "Networks and sites" on real processes, with 100 ms of delay in each direction between sites. */
-@Tag("long")
+@Tag("operations")
 @EnabledOnOs(OS.LINUX)
 class SitesTest {
     private static final long DELAY_MILLIS = 100;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@link SmallDisksScenario} in a user namespace, in which it may mount file systems without root. */
-@Tag("long")
+@Tag("faults")
 @ExtendWith(SkipReason.class)
 class SmallDisksTest {
     @TempDir

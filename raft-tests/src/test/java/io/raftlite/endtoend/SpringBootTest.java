@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the service of the page on Spring Boot, and a node of the store, with the libraries that Spring Boot chooses. It has
  * versions of its own also for those that a node brings along.
  */
-@Tag("long")
+@Tag("packaging")
 @ExtendWith(SkipReason.class)
 class SpringBootTest {
     private static final Pattern OURS =

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Does what the page about state on disk describes, with its programs, each member in a process of its own. */
-@Tag("jvm")
+@Tag("manual")
 class StateOnDiskGuideTest {
     @TempDir
     Path directory;
@@ -47,6 +47,7 @@ class StateOnDiskGuideTest {
     }
 
     @Test
+    @Tag("smoke")
     void the_bank_keeps_its_money_when_all_members_are_killed() throws Exception {
         List<String> majority = List.of("A", "B");
         for (long left : List.of(80L, 60L)) {
@@ -63,7 +64,6 @@ class StateOnDiskGuideTest {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {SQLITE, ROCKSDB})
     void a_member_joins_and_the_tools_work(String machine) throws Exception {
@@ -93,7 +93,6 @@ class StateOnDiskGuideTest {
         cluster.requireTool("data", "verify", "data/D");
     }
 
-    @Tag("long")
     @Test
     void the_last_member_is_recovered_with_its_database_and_another_joins_it() throws Exception {
         cluster.running(banks.node(SQLITE)).startSettled();
@@ -123,7 +122,6 @@ class StateOnDiskGuideTest {
         }
     }
 
-    @Tag("long")
     @Test
     void a_bank_in_memory_moves_to_sqlite_under_load_and_reads_its_old_backup() throws Exception {
         cluster.running(banks.node(IN_MEMORY)).startSettled();
@@ -151,7 +149,6 @@ class StateOnDiskGuideTest {
         RealCluster.requireSameData(cluster.javaClient(), 3);
     }
 
-    @Tag("long")
     @Test
     void a_member_in_memory_takes_a_database_neither_from_the_leader_nor_from_a_backup_until_it_is_upgraded()
             throws Exception {
@@ -178,7 +175,6 @@ class StateOnDiskGuideTest {
         RealCluster.requireSameData(cluster.javaClient(), 3);
     }
 
-    @Tag("long")
     @Test
     void groups_on_sqlite_and_on_rocksdb_catch_up_after_their_node_was_down() throws Exception {
         String both = SQLITE + "," + ROCKSDB;

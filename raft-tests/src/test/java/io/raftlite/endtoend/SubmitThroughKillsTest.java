@@ -49,7 +49,8 @@ class SubmitThroughKillsTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("faults")
+    @Tag("smoke")
     void each_command_is_counted_once() throws Exception {
         chooseAddresses();
         start("B");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Runs the example with the core over TCP, each member in a process that has no library for HTTP or JSON. */
-@Tag("long")
+@Tag("manual")
 class TcpExampleTest {
 
     private static final List<String> IDS = List.of("A", "B", "C");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real nodes with certificates: their leader is killed, and a plain cluster becomes one with TLS and back. */
-@Tag("long")
+@Tag("operations")
 class TlsClusterTest {
     private static final List<String> NAMES = List.of("A", "B", "C");
     private static final Duration TIMEOUT = RunningProcess.LIMIT;
@@ -119,6 +119,7 @@ class TlsClusterTest {
     }
 
     @Test
+    @Tag("smoke")
     void a_killed_leader_is_replaced_and_nothing_is_lost() throws Exception {
         NAMES.forEach(name -> start(name, "https", tls(name)));
         try (RaftClient client = client("https")) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes a group on real processes, and types the manual's commands that undo a delete into a shell. */
-@Tag("long")
+@Tag("operations")
 @DisabledOnOs(OS.WINDOWS)
 class UndoDeleteTest {
     private static final int BRING_BACK = 0;
