@@ -182,6 +182,7 @@ class AnyMemberTest {
     }
 
     @Test
+    @Tag("long")
     void each_command_is_applied_once_though_leaders_come_and_go() throws Exception {
         RaftNode asked = follower();
         long before = sum();

@@ -156,12 +156,14 @@ class BackupTrialTest {
 
     @ParameterizedTest
     @MethodSource("failures")
+    @Tag("long")
     void a_machine_in_memory_keeps_its_state_whatever_it_throws(Throwable failure) throws Exception {
         assertRefused(new PickySum(value -> value == NEWER, failure), streamBackup(), "a newer schema");
     }
 
     @ParameterizedTest
     @MethodSource("failures")
+    @Tag("long")
     void a_database_that_cannot_be_opened_is_refused_and_its_space_is_free(Throwable failure) throws Exception {
         List<FileChannel> leaked = new ArrayList<>();
         DurableSum older = new DurableSum(true) {
@@ -184,6 +186,7 @@ class BackupTrialTest {
 
     @ParameterizedTest
     @MethodSource("failures")
+    @Tag("long")
     void a_stream_that_cannot_fill_a_database_is_refused(Throwable failure) throws Exception {
         DurableSum older = new DurableSum(true) {
             @Override

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ class BackupVersionsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void a_backup_keeps_its_version_and_is_migrated_once(Kind kind) throws Exception {
         Path first = directory.resolve("first");
         Path second = directory.resolve("second");

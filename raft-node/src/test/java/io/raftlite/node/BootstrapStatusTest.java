@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class BootstrapStatusTest {
     }
 
     @Test
+    @Tag("long")
     void the_catalog_reports_the_policy_and_a_run_time_group_none() throws Exception {
         NodeConfig config = founder().bootstrap(Bootstrap.ALL).build();
 

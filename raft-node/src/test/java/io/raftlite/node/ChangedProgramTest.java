@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -164,6 +165,7 @@ class ChangedProgramTest {
     }
 
     @Test
+    @Tag("long")
     void changed_rule_halts_each_start_until_it_is_accepted_once() throws Exception {
         book(config(), new Hotel(0, 0, 99), 20);
 
@@ -183,6 +185,7 @@ class ChangedProgramTest {
     }
 
     @Test
+    @Tag("long")
     void program_without_versions_is_warned_until_it_is_rolled_back() throws Exception {
         book(config(), new Hotel(0, 0, 99), 20);
 
@@ -192,6 +195,7 @@ class ChangedProgramTest {
     }
 
     @Test
+    @Tag("long")
     void results_of_a_faulty_release_block_neither_the_rollback_nor_its_correction() throws Exception {
         book(config(), new Hotel(1, 1, 99), 1);
         book(config(), new Hotel(1, 2, 14), 20);
@@ -208,6 +212,7 @@ class ChangedProgramTest {
     }
 
     @Test
+    @Tag("long")
     void existing_version_stays_after_a_rise_because_older_backups_name_none(@TempDir Path backups) throws Exception {
         Path inEuros = backups.resolve("till");
         Till till = new Till(1, 2);

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CommonVersionTest {
@@ -34,6 +35,7 @@ class CommonVersionTest {
     }
 
     @Test
+    @Tag("long")
     void the_lowest_version_of_all_members_is_common() throws Exception {
         AtomicReference<String> status = new AtomicReference<>("{\"term\":1}");
         try (RaftNode node = RaftNode.start(config(), new Newer());

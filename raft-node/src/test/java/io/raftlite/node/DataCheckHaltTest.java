@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +76,7 @@ class DataCheckHaltTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_whose_data_has_gone_wrong_does_not_keep_the_lead(@TempDir Path directory) throws Exception {
         Map<String, URI> members = new TreeMap<>();
         for (String id : new String[] {"A", "B", "C"}) {

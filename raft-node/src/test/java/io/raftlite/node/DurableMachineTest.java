@@ -253,6 +253,7 @@ class DurableMachineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void a_backup_replaces_the_state_and_an_undone_command_is_refused(boolean hasFiles) throws Exception {
         Path backup = directory.resolve("backup");
         try (RaftNode node = start(new DurableSum(hasFiles))) {
@@ -292,6 +293,7 @@ class DurableMachineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"No space left on device", "[SQLITE_FULL] (database or disk is full)"})
+    @Tag("long")
     void a_member_whose_disk_is_full_halts_at_a_backup_and_takes_it_at_its_next_start(String reason) throws Exception {
         Path backup = directory.resolve("backup");
         DurableSum full = new DurableSum(false) {
@@ -427,6 +429,7 @@ class DurableMachineTest {
     }
 
     @Test
+    @Tag("long")
     void each_group_has_a_database_of_its_own() throws Exception {
         for (long expected = 1; expected <= 2; expected++) {
             try (RaftGroups node = RaftGroups.start(config("A").build())) {

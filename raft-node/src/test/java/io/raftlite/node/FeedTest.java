@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads the feed of a member of three, through HTTP. */
@@ -113,6 +114,7 @@ class FeedTest {
     }
 
     @Test
+    @Tag("long")
     void one_member_reports_on_all() throws Exception {
         Reading feed = read("A", "");
 
@@ -129,6 +131,7 @@ class FeedTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_that_stops_says_so_and_is_not_reachable_then() throws Exception {
         String other = leader().equals("B") ? "C" : "B";
         Reading feed = read("A", "");
@@ -143,6 +146,7 @@ class FeedTest {
     }
 
     @Test
+    @Tag("long")
     void the_feed_says_how_the_cluster_is_as_the_client_does() throws Exception {
         String other = leader().equals("B") ? "C" : "B";
         Reading feed = read("A", "");

@@ -22,6 +22,7 @@ import okhttp3.RequestBody;
 import okhttp3.Response;
 import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class GroupRestoreAccessTest {
     }
 
     @Test
+    @Tag("long")
     void the_administrator_of_a_group_cannot_move_it_through_its_members() throws Exception {
         String own = token("same", TokenRole.ADMIN, "orders");
         String admin = token("ops", TokenRole.ADMIN, "");

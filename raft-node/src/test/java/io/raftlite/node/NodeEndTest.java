@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +117,7 @@ class NodeEndTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void a_web_page_that_hangs_does_not_keep_the_node_from_closing(boolean isInterrupted) throws Exception {
         URI address = URI.create("http://localhost:" + FreePorts.next());
         NodeConfig config = NodeConfig.builder("sums", "ending", Map.of("ending", address))

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which stalls take a node with three groups out of a load balancer. */
@@ -119,6 +120,7 @@ class StalledMembersTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_is_unready_once_most_of_its_groups_stall_alone_and_ready_again_after_that() throws Exception {
         hang("one", "C");
         hang("three", "A", "B", "C");

@@ -107,6 +107,7 @@ class StartFromBackupTest {
 
     @ParameterizedTest
     @MethodSource("machines")
+    @Tag("long")
     void a_new_log_does_not_apply_a_command_of_its_backup_again(Supplier<StateMachine> machine) throws Exception {
         Path file = directory.resolve("backup");
         Origin deposit = new Origin.Keyed("deposit");

@@ -21,6 +21,7 @@ import okhttp3.tls.HandshakeCertificates;
 import okhttp3.tls.HeldCertificate;
 import okio.ByteString;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class TokenChangeTest {
     }
 
     @Test
+    @Tag("long")
     void the_node_that_gets_a_new_administrator_first_still_asks_the_others_and_forwards_to_them() throws Exception {
         start("ops admin");
 

@@ -185,6 +185,7 @@ class TypedGroupTest {
     }
 
     @Test
+    @Tag("long")
     void refusals_are_the_same_at_every_node() throws Exception {
         create("strict", "counter", "A");
         create("store", "store", "A");
@@ -229,6 +230,7 @@ class TypedGroupTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_that_is_created_again_shares_no_session_with_the_old_one() throws Exception {
         create("again", "counter", "A");
         done(at("C", "again").submit(100L));

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -215,6 +216,7 @@ class VersionRiseTest {
     }
 
     @Test
+    @Tag("long")
     void group_rises_from_any_node_and_then_moves_only_to_one_that_knows_its_version() throws Exception {
         hosts.reserve("A", "B", "C");
         for (String id : hosts.addresses().keySet()) {

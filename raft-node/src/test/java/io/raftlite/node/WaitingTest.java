@@ -255,6 +255,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("long")
     void a_forwarded_query_that_gets_no_response_has_no_unknown_outcome() throws Exception {
         RaftNode node = alone(new Sum());
         String path = "/api/v1/forward/localhost:" + node.config().port() + "/api/v1/machine/read";
@@ -336,6 +337,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("long")
     void a_client_that_leaves_is_released_before_its_wait_is_over() throws Exception {
         RaftNode node = alone(new Sum());
         Socket socket = query(node, "wait=1m&index=" + done(node.read(QUERY)).index());
@@ -348,6 +350,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("long")
     void waits_survive_the_end_of_the_leader_at_which_a_client_waits() throws Exception {
         EmbeddedCluster cluster = closing(new EmbeddedCluster());
         RaftNode leader = member(cluster, true);
@@ -401,6 +404,7 @@ class WaitingTest {
     }
 
     @Test
+    @Tag("long")
     void a_wait_ends_when_its_token_is_removed() throws Exception {
         String token = TokenLine.newToken();
         AccessRights reader = new AccessRights("reader", TokenRole.READ, "");

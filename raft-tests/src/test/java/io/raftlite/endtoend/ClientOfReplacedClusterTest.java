@@ -18,6 +18,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new cluster replaces another one at the same address, while a client of the old one keeps running. */
@@ -77,6 +78,7 @@ class ClientOfReplacedClusterTest {
 
     /** The keys may have changed before the new cluster came to that index. */
     @Test
+    @Tag("long")
     void a_watch_does_not_continue_in_a_new_cluster_after_a_position_of_the_old_one() throws Exception {
         long index;
         String position;

@@ -38,6 +38,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class DriverOverHttpTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_catches_up_by_a_snapshot_and_is_refused_with_another_disk() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("first");
@@ -224,6 +226,7 @@ class DriverOverHttpTest {
     }
 
     @Test
+    @Tag("long")
     void a_recovered_member_ignores_its_old_cluster_and_takes_a_new_member() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("kept");
@@ -309,6 +312,7 @@ class DriverOverHttpTest {
     }
 
     @Test
+    @Tag("long")
     void both_ends_say_why_a_member_is_refused() throws Exception {
         IDS.forEach(id -> start(id, id));
         write("first");

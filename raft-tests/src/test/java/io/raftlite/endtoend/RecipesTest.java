@@ -125,6 +125,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("long")
     void every_waiter_gets_the_lock_though_the_leader_dies() throws Exception {
         int waiters = 20;
         List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
@@ -343,6 +344,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("long")
     void the_lock_of_a_client_that_has_gone_is_free_after_its_time_to_live() {
         RaftClient gone = cluster.client();
         Lock lost = Lock.acquire(gone, "one", LONG, SECOND);
@@ -391,6 +393,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("long")
     void a_holder_without_a_cluster_is_notified_that_its_lock_is_lost() throws Exception {
         Lock lock = Lock.acquire(client, "one", LONG, SECOND);
         CountDownLatch notified = new CountDownLatch(1);
@@ -458,6 +461,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("long")
     void a_task_that_fails_lets_the_next_candidate_lead() throws Exception {
         BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
 

@@ -246,6 +246,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_survivor_holds_its_plan_back_when_the_lost_nodes_are_there_and_the_plan_can_be_withdrawn() throws Exception {
         found("A,B,C");
         write("", "old");
@@ -757,6 +758,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_wiped_sole_founder_does_not_serve_beside_its_recovered_cluster() throws Exception {
         found("A");
         Map<String, URI> alone = new TreeMap<>(addresses);
@@ -912,6 +914,7 @@ class RecoverTest {
     }
 
     @Test
+    @Tag("long")
     void a_directory_that_a_failed_start_has_left_does_not_block_the_plan() throws Exception {
         hasGroups = true;
         found("A,B,C");

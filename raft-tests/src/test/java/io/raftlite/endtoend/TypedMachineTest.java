@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -235,6 +236,7 @@ class TypedMachineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void a_backup_whose_objects_do_not_fit_into_the_heap_is_refused_before_the_commit(boolean hasDatabase)
             throws Exception {
         node.close();

@@ -112,6 +112,7 @@ class NodeBackupTest {
     }
 
     @Test
+    @Tag("long")
     void a_backup_of_one_member_replaces_the_state_of_all_and_outlives_a_restart() throws Exception {
         Map<String, URI> members = members(3);
         Start start = config -> RaftNode.start(config, new Notes());
@@ -185,6 +186,7 @@ class NodeBackupTest {
 
     /** That a member is silent does not mean that it lacks the command that leaves locks with their holders. */
     @Test
+    @Tag("long")
     void a_restore_at_any_member_leaves_keys_that_expire_while_another_member_is_down() throws Exception {
         Map<String, URI> members = members(3);
         for (String id : members.keySet()) {

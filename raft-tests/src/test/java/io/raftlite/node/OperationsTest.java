@@ -147,6 +147,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void the_startup_probe_waits_for_a_group_that_has_a_leader_elsewhere() throws Exception {
         startAll();
         nodes.get("C").close();
@@ -237,6 +238,7 @@ class OperationsTest {
     }
 
     @Test
+    @Tag("long")
     void a_drained_node_without_groups_leads_only_while_no_other_can() throws Exception {
         try (RaftNode a = RaftNode.start(config("A"));
                 RaftNode b = RaftNode.start(config("B"))) {

@@ -103,6 +103,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void programs_clients_and_http_create_groups_in_both_zones_on_the_nodes_with_the_fewest() throws Exception {
         assertThat(nodes.get("A").create("first", "store", 2, WAIT).join()).isTrue();
         assertThat(admin.createGroup("second", "store", 2, WAIT)).isTrue();
@@ -124,6 +125,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void parallel_creates_of_a_client_spread_over_the_zones_and_the_nodes() {
         assertThat(admin.createGroup("first", "store", 3, WAIT)).isTrue();
         List<String> names = List.of("a", "b", "c", "d");
@@ -139,6 +141,7 @@ class PlacingGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_program_restores_a_directory_over_the_zones_and_removes_a_node() throws Exception {
         Path backups = directory.resolve("monday");
         admin.createGroup("near", "store", List.of("A", "B"), WAIT);

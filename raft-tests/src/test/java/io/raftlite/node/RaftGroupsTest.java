@@ -77,6 +77,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void each_group_has_a_state_of_its_own_behind_one_port() throws Exception {
         for (RaftGroups node : nodes.all()) {
             node.store("accounts");
@@ -102,6 +103,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_quiesces_and_works_again_also_after_its_leader_has_halted() throws Exception {
         List<RaftNode> orders = new ArrayList<>();
         for (RaftGroups node : nodes.all()) {
@@ -187,6 +189,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_port_reports_which_groups_it_has_and_how_they_are() throws Exception {
         HttpClient browser = HttpClient.newHttpClient();
         assertThat(get(browser, "/readyz").statusCode()).isEqualTo(503);
@@ -286,6 +289,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_token_for_one_group_is_refused_by_the_others_and_by_the_port() throws Exception {
         String token = TokenLine.newToken();
         startGuarded(new AccessRights("ci", List.of(new AccessRights.Rule(TokenRole.WRITE, "orders", "app/"))), token);
@@ -444,6 +448,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_keeps_its_data_until_it_is_deleted() throws Exception {
         RaftGroups node = nodes.get("A");
         RaftNode sums = node.group("sums", Set.of("A"), new Registers());
@@ -465,6 +470,7 @@ class RaftGroupsTest {
     }
 
     @Test
+    @Tag("long")
     void groups_whose_state_machines_block_hold_up_no_other() throws Exception {
         RaftGroups node = nodes.get("A");
         CompletableFuture<Void> end = new CompletableFuture<>();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The faults of {@link DriverCluster#injectFaults} hit short windows so often that ten seeds expose a mistake in them. */
@@ -73,6 +74,7 @@ class AimedFaultsTest {
     }
 
     @Test
+    @Tag("long")
     void a_member_crashes_right_after_a_snapshot() {
         assertOneSeedInFive(seed -> {
             var cluster = underFaults(seed);

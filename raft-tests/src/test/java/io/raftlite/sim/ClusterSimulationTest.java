@@ -155,6 +155,7 @@ class ClusterSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void a_new_component_of_a_command_must_be_empty_during_an_upgrade() {
         adding("").seeds(1, 3).run();
 

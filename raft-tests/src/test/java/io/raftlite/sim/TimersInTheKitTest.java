@@ -152,6 +152,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void earlier_version_needs_no_timers() {
         assertThatNoException()
                 .isThrownBy(cluster(() -> queue(Bug.NONE))
@@ -160,6 +161,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void periodic_timer_lets_a_check_end() {
         ByteBuffer nothing = new Ticker().commands().encode(0L);
 
@@ -216,6 +218,7 @@ class TimersInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void database_that_loses_its_timer_when_it_is_opened_again_is_found() {
         Supplier<StateMachine> queue = () -> new SqliteVisibilityQueue(Bug.LOST_IN_RESTORE);
 

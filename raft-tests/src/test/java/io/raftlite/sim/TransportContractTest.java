@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -176,6 +177,7 @@ class TransportContractTest {
     }
 
     @Test
+    @Tag("long")
     void the_loss_of_any_component_of_any_message_is_reported() {
         List<String> components = Stream.of(Message.class.getPermittedSubclasses())
                 .flatMap(kind -> LostComponents.of(kind).stream())

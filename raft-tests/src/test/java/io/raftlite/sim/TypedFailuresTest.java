@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the contract says about the ordinary bugs of a typed machine with timers. */
@@ -84,6 +85,7 @@ class TypedFailuresTest {
     }
 
     @Test
+    @Tag("long")
     void a_machine_that_handles_one_of_many_equal_deadlines_at_a_time_is_reported() {
         check(Sound::new);
 

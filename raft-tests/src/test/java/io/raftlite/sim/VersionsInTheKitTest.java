@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test kit with the second release of a program. */
@@ -150,6 +151,7 @@ class VersionsInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void a_correct_release_is_rolled_out_and_back_and_raised() {
         contract(Second::new).check();
 
@@ -214,6 +216,7 @@ class VersionsInTheKitTest {
     }
 
     @Test
+    @Tag("long")
     void a_database_migrates_in_a_transaction() {
         Supplier<StateMachine> later = () -> new ForwardingDatabase(new DurableWordListMachine(false)) {
             @Override

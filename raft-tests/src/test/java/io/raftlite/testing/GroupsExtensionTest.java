@@ -44,6 +44,7 @@ class GroupsExtensionTest {
     });
 
     @Test
+    @Tag("long")
     void each_group_keeps_its_own_keys_when_one_moves_and_a_node_stops() {
         assertThat(cluster.node("A")
                         .create("orders", "store", Set.of("A"), WAIT)
@@ -63,6 +64,7 @@ class GroupsExtensionTest {
     }
 
     @Test
+    @Tag("long")
     void a_database_runs_and_its_timer_fires() {
         VisibilityQueue codecs = new SqliteVisibilityQueue();
         cluster.create("jobs", "queue", "A");

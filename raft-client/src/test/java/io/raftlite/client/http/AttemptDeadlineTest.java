@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class AttemptDeadlineTest {
     }
 
     @Test
+    @Tag("long")
     void a_node_is_left_only_when_it_no_longer_works_on_the_query() throws Exception {
         first.on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""));
 
@@ -49,6 +51,7 @@ class AttemptDeadlineTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void behind_a_load_balancer_or_a_node_without_the_group_any_member_may_have_the_query(boolean hasGroup)
             throws Exception {
         try (FakeNode member = new FakeNode().on(StatusResponse.PATH, status(",\"queryMillis\":100"), status(""))) {
@@ -68,6 +71,7 @@ class AttemptDeadlineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ",\"queryMillis\":3600000"})
+    @Tag("long")
     void a_node_is_left_if_it_runs_no_query_or_an_earlier_one(String fields) throws Exception {
         first.on(StatusResponse.PATH, status(fields));
 

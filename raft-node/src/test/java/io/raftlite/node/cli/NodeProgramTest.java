@@ -91,6 +91,7 @@ class NodeProgramTest {
     }
 
     @Test
+    @Tag("long")
     void a_disk_is_measured_without_a_trace_and_a_missing_directory_is_refused() throws IOException {
         assertThat(run("bench-disk " + directory)).isZero();
         assertThat(out.toString())

@@ -117,6 +117,7 @@ class ApplicationHooksTest {
     }
 
     @Test
+    @Tag("long")
     void a_task_that_fails_runs_again_in_the_same_leadership() throws Exception {
         reactions.whileLeading(leadership -> {
             events.add("runs in " + leadership.token());

@@ -224,6 +224,7 @@ class Http2StreamsTest {
     @CsvSource({"1, false", "200000, false", "1, true"})
     @Tag("jvm")
     @SuppressWarnings("try") // The server works by being open.
+    @Tag("long")
     void a_lasting_connection_keeps_no_stream_of_events_that_its_client_has_reset(int messageBytes, boolean isMounted)
             throws Exception {
         int port = FreePorts.next();

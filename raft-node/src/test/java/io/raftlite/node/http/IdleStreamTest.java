@@ -26,6 +26,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 import okhttp3.tls.HeldCertificate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class IdleStreamTest {
     }
 
     @Test
+    @Tag("long")
     void the_timeout_of_a_stream_begins_after_its_last_response() throws Exception {
         start(false, 10, Duration.ofSeconds(3));
 

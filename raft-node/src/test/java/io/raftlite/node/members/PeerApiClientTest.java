@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerApiClientTest {
@@ -53,6 +54,7 @@ class PeerApiClientTest {
     }
 
     @Test
+    @Tag("long")
     void a_group_asks_its_own_member_only_after_a_start_in_that_process() throws Exception {
         try (OneNode cluster = OneNode.start();
                 FakeLeader process = process();

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -153,6 +154,7 @@ class ApiMembersTest {
                 "{'change':'remove','id':'D','id':'E'}",
                 "{'change':'remove','id':'D'} more"
             })
+    @Tag("long")
     void a_malformed_change_is_refused(String body) throws Exception {
         assertThat(problem(change(body))).isEqualTo("400 malformed");
         assertThat(kinds(members())).containsExactly("A voter");

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The response to a client depends neither on the node that it asks, nor on how that node was started. */
@@ -89,6 +90,7 @@ class EveryNodeTest {
     private final HttpClient client = HttpClient.newHttpClient();
 
     @Test
+    @Tag("long")
     void a_follower_that_a_program_starts_responds_like_a_leader_of_the_command_line() throws Exception {
         int one = FreePorts.next();
         int other = FreePorts.next();

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -84,6 +85,7 @@ class SmallMemberTest {
     }
 
     @Test
+    @Tag("long")
     void a_small_member_votes_only_once_the_store_fits_and_sets_the_limit_from_then_on() {
         leader.change(ConfigurationChange.of(new ConfigurationChange.Promote(D)))
                 .join();

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -153,6 +154,7 @@ class TransactionRoutesTest {
 
     /** The leader advances the log time, although no client sends anything. */
     @Test
+    @Tag("long")
     void key_with_a_time_to_live_goes_by_itself() throws Exception {
         long others = leases();
         long set = json(node.send("PUT", "/api/v1/kv/ttl?ttl=1s", "soon gone"))

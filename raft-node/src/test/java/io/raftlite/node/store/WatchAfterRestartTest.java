@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class WatchAfterRestartTest {
     }
 
     @Test
+    @Tag("long")
     void a_watch_continues_at_a_node_that_has_restarted() throws Exception {
         long first;
         long second;
@@ -67,6 +69,7 @@ class WatchAfterRestartTest {
     }
 
     @Test
+    @Tag("long")
     void what_was_before_its_snapshot_is_gone() throws Exception {
         long before;
         long snapshot;

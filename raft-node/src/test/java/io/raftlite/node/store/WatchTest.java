@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Watches keys of one node through HTTP. */
@@ -241,6 +242,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("long")
     void a_client_hears_how_far_the_log_is_though_its_key_does_not_change() throws Exception {
         try (WatchStream watch = WatchStream.open(url, "?key=a")) {
             long other = submit("SET b=1");

@@ -131,6 +131,7 @@ class NodeRemovalTest {
     }
 
     @Test
+    @Tag("long")
     void a_plan_does_not_move_a_group_that_another_command_has_moved() {
         create("orders", "A", "B", "D");
         MovePlan plan = client.admin().planRemoval("D");
