@@ -14,20 +14,25 @@ import io.raftlite.version.VersionPoll.Known;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The version of a group with the voter A, and the learner B whose responses the test gives. */
 class VersionGateTest {
     private static final Configuration MEMBERS = Configuration.ofMembers(
             List.of(Member.of(TestReplica.A, "A", Member.Kind.VOTER), Member.of(B, "B", Member.Kind.LEARNER)));
+    private static final List<NodeId> LEARNERS = List.of(B, NodeId.of("C"), NodeId.of("D"));
     private static final Map<NodeId, Known> UPGRADED = Map.of(B, new Known(1, 3));
 
     /** Records the version of each command. Only "old" and "arm" are of version 1, and "arm" sets a timer. */
@@ -67,6 +72,7 @@ class VersionGateTest {
 
     private final MemoryStorage storage = new MemoryStorage();
     private final Queue<CompletableFuture<Map<NodeId, Known>>> polls = new ArrayDeque<>();
+    private List<Member> lastAsked = List.of();
 
     private TestReplica start(Journal machine, boolean canAsk) {
         TestReplica member = new TestReplica(
@@ -75,6 +81,7 @@ class VersionGateTest {
             member.replica.pollVersionsWith(others -> {
                 CompletableFuture<Map<NodeId, Known>> poll = new CompletableFuture<>();
                 polls.add(poll);
+                lastAsked = others;
                 return poll;
             });
         }
@@ -137,6 +144,64 @@ class VersionGateTest {
 
         assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining(reason);
         assertThat(member.commands()).containsExactly("old@1", "old@1");
+    }
+
+    static LongStream seeds() {
+        long first = Long.getLong("raft.first", 1);
+        return LongStream.range(first, first + 60);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void members_that_change_during_a_rise_count_as_they_are_at_its_end(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Map<NodeId, Known> running = randomReleases(random);
+        TestReplica leader = upgraded(true);
+        int version = random.nextInt(2, 4);
+        CompletableFuture<Applied> rise =
+                version == 2 && random.nextBoolean() ? leader.submit("new") : raise(leader, version);
+        leader.run();
+
+        for (int round = 0; round < 4 && !polls.isEmpty(); round++) {
+            Map<NodeId, Known> responses = new HashMap<>(running);
+            responses.keySet().retainAll(lastAsked.stream().map(Member::id).toList());
+            for (int changes = round < 3 ? random.nextInt(4) : 0; changes > 0; changes--) {
+                addOrRemove(leader, LEARNERS.get(random.nextInt(LEARNERS.size())));
+            }
+            respond(leader, responses);
+        }
+
+        boolean isKnownToAll = LEARNERS.stream()
+                .filter(leader.replica.status().configuration()::contains)
+                .allMatch(id -> running.getOrDefault(id, Known.NOTHING).latest() >= version);
+        String replay = "replay it with -Dtest=VersionGateTest -Draft.first=" + seed;
+        assertThat(leader.replica.versionStatus().orElseThrow().inForce())
+                .as(replay)
+                .isEqualTo(isKnownToAll ? version : 1);
+        assertThat(rise).as(replay).isDone();
+        assertThat(rise.isCompletedExceptionally()).as(replay).isEqualTo(!isKnownToAll);
+    }
+
+    /** Returns what each of the {@link #LEARNERS} knows, except those that are down. */
+    private static Map<NodeId, Known> randomReleases(SplittableRandom random) {
+        List<Known> older = List.of(Known.NOTHING, new Known(1, 1), new Known(1, 2));
+        Map<NodeId, Known> running = new HashMap<>();
+        for (NodeId id : LEARNERS) {
+            if (random.nextInt(10) > 0) {
+                running.put(id, random.nextInt(3) > 0 ? new Known(1, 3) : older.get(random.nextInt(older.size())));
+            }
+        }
+        return running;
+    }
+
+    private static void addOrRemove(TestReplica leader, NodeId id) {
+        ConfigurationChange.Step step = leader.replica.status().configuration().contains(id)
+                ? new ConfigurationChange.Remove(id)
+                : new ConfigurationChange.Add(id, id.value(), false);
+        CompletableFuture<Applied> changed = new CompletableFuture<>();
+        leader.replica.change(ConfigurationChange.of(step), changed);
+        leader.run();
+        assertThat(changed).isCompleted();
     }
 
     @Test
