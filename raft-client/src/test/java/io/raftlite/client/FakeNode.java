@@ -34,6 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 
 /** A node with scripted responses: each request for a path takes the next one, and the last one repeats. */
 public final class FakeNode implements AutoCloseable {
@@ -200,6 +201,19 @@ public final class FakeNode implements AutoCloseable {
                 response(exchange, next(path));
             });
         }
+        return this;
+    }
+
+    /** Computes the response to each request for a path, on any thread. */
+    FakeNode serving(String path, Function<Received, Response> handler) {
+        server.createContext(path, exchange -> {
+            Received request = new Received(
+                    exchange.getRequestMethod(), exchange.getRequestURI().toString(), read(exchange));
+            note(exchange, request.pathAndQuery(), request.body());
+            // On a connection that stays open, Nagle's algorithm delays each body by 40 ms.
+            exchange.getResponseHeaders().set("Connection", "close");
+            response(exchange, handler.apply(request));
+        });
         return this;
     }
 
