@@ -32,6 +32,8 @@ record Mutant(
         SCENARIO,
         /** Simulation with state machines that have a database. */
         DATABASE,
+        /** Simulation of the key-value store, with many keys. */
+        STORE,
         /** The contract of a storage, on the production log. */
         STORAGE_CONTRACT,
         /** Simulation of the threads of one log. */

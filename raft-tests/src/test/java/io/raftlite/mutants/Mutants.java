@@ -19,6 +19,7 @@ final class Mutants {
                         TimerMutants.all(),
                         VersionMutants.all(),
                         DatabaseMutants.all(),
+                        StoreMutants.all(),
                         EngineMutants.all(),
                         LifecycleMutants.all(),
                         BootstrapMutants.all())

@@ -143,6 +143,9 @@ class MutantsTest {
                     case SIMULATION ->
                         List.of(() -> simulate(mutant, search, start), () -> explore(mutant, search, start));
                     case DATABASE -> List.of(() -> simulate(mutant, search, start));
+                    case STORE ->
+                        List.of(() -> runSeeds(
+                                mutant, "store", seed -> search.apply(ViolationSearch.STORE_SEED, seed), start));
                     case LIFECYCLE -> List.of(() -> runLifecycle(mutant, new LifecycleSeedRunner(mutated), start));
                     case BOOTSTRAP -> List.of(() -> exploreBootstrap(mutant, search, start));
                     case SCENARIO -> List.of(() -> runScenarios(mutant, search, start));

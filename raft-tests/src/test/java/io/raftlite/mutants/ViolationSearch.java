@@ -8,6 +8,7 @@ import io.raftlite.sim.ContractCheck;
 import io.raftlite.sim.RandomRun;
 import io.raftlite.sim.RunPlan;
 import io.raftlite.sim.SecondBootstrapScenario;
+import io.raftlite.sim.StoreTreeRun;
 import io.raftlite.sim.explore.Exploration;
 import io.raftlite.sim.explore.Scope;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 public final class ViolationSearch implements BiFunction<String, Long, String> {
     static final String SEED = "seed";
     static final String DURABLE_SEED = "durable seed";
+    static final String STORE_SEED = "store seed";
     static final String SCOPE = "scope";
     static final String BOOTSTRAP_SCOPE = "bootstrap scope";
     static final String SCENARIO = "story";
@@ -35,6 +37,10 @@ public final class ViolationSearch implements BiFunction<String, Long, String> {
         try {
             if (way.equals(SEED) || way.equals(DURABLE_SEED)) {
                 RandomRun.of(RunPlan.of(number).withDurableMachines(way.equals(DURABLE_SEED)));
+                return "";
+            }
+            if (way.equals(STORE_SEED)) {
+                StoreTreeRun.of(number);
                 return "";
             }
             if (way.equals(SCENARIO)) {

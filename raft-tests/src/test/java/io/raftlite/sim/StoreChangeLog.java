@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 import io.raftlite.node.kv.Reply;
 import io.raftlite.node.kv.StoreTransactionResult;
+import io.raftlite.node.kv.TreeSizes;
 import io.raftlite.node.store.SimulatedStore;
 import io.raftlite.node.store.SimulatedStore.Change;
 import io.raftlite.replica.ApplyContext;
@@ -110,5 +111,21 @@ final class StoreChangeLog implements SimulatedStore.Listener {
         return effects.values().stream()
                 .mapToLong(effect -> effect.predicted.expired())
                 .sum();
+    }
+
+    /** Returns how often the store's tree has split into three leaves or more, and has then merged into one. */
+    long treeCycles() {
+        long cycles = 0;
+        boolean isSplit = false;
+        for (CommandEffect effect : effects.values()) {
+            int keys = effect.predicted.after().keys().size();
+            if (keys > TreeSizes.MAX_KEYS_OF_TWO_LEAVES) {
+                isSplit = true;
+            } else if (isSplit && keys < TreeSizes.MIN_KEYS_OF_TWO_LEAVES) {
+                isSplit = false;
+                cycles++;
+            }
+        }
+        return cycles;
     }
 }

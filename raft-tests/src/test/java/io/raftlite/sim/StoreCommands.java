@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /** Random commands and queries for the key-value store, with few keys and leases, so that they affect each other. */
 final class StoreCommands {
@@ -49,6 +50,7 @@ final class StoreCommands {
 
     private static final List<Long> TTLS = List.of(1_000L, 1_000L, 1_000L, 3_000L);
     private static final long LEASES = 5;
+    private static final long RANGE_KEYS = 300;
 
     private StoreCommands() {}
 
@@ -59,6 +61,33 @@ final class StoreCommands {
             case 2 -> random.happens(0.2) ? LeaseCommand.end(lease(random)) : plain(random);
             default -> transaction(random).encoded();
         };
+    }
+
+    /** Also sets and deletes ranges of keys, so that the store's tree splits and merges. */
+    static ByteBuffer drawnWithRanges(Lots random) {
+        if (random.happens(0.7)) {
+            return drawn(random);
+        }
+        if (random.happens(0.3)) {
+            String key = rangeKey(random.between(0, RANGE_KEYS - 1));
+            String prefix = key.substring(0, random.oneOf(List.of(0, 2, 4, 4, 4)));
+            return new StoreTransaction(List.of(), List.of(Step.of(Action.DELETE_PREFIX, prefix))).encoded();
+        }
+        boolean deletes = random.happens(0.3);
+        long lease = random.happens(0.2) ? lease(random) : 0;
+        long ttlMillis = lease == 0 && random.happens(0.5) ? random.oneOf(TTLS) : 0;
+        Content value = value(random);
+        long first = random.between(0, RANGE_KEYS - 1);
+        List<Step> steps = LongStream.range(first, first + random.between(1, RANGE_KEYS / 2))
+                .mapToObj(number -> rangeKey(number % RANGE_KEYS))
+                .map(key -> deletes ? Step.delete(key) : new Step(Action.SET, key, value, lease, ttlMillis))
+                .toList();
+        return new StoreTransaction(List.of(), steps).encoded();
+    }
+
+    /** The keys of ranges fill folders below {@code a/}, where the scans find them. */
+    private static String rangeKey(long number) {
+        return "a/" + number / 50 + "/" + (10 + number % 50);
     }
 
     private static long lease(Lots random) {

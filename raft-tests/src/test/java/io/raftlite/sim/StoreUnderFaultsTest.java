@@ -24,6 +24,7 @@ class StoreUnderFaultsTest {
     private long snapshots;
     private long rises;
     private long halts;
+    private long treeCycles;
 
     @Test
     void the_store_is_a_correct_state_machine() {
@@ -45,6 +46,17 @@ class StoreUnderFaultsTest {
         assertThat(served).isPositive();
         assertThat(snapshots).isPositive();
         assertThat(rises).isGreaterThan(SEEDS / 2);
+    }
+
+    @Test
+    @Tag("long")
+    void each_member_has_the_changes_and_results_of_the_model_while_its_tree_splits_and_merges() {
+        long seeds = Math.max(10, SEEDS / 4);
+
+        new StoreSeeds(getClass(), seeds).forEach(seed -> treeCycles += StoreTreeRun.of(seed));
+
+        System.out.println("the tree has split and merged " + treeCycles + " times");
+        assertThat(treeCycles).isGreaterThan(seeds / 2);
     }
 
     private void run(long seed) {
