@@ -2,6 +2,7 @@ package io.raftlite.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftlite.replica.Consistency;
 import io.raftlite.sim.SimServer;
 import io.raftlite.sim.Simulation;
 import java.nio.ByteBuffer;
@@ -28,5 +29,25 @@ class JumpScenariosTest {
         old.storage().snapshots().release();
         cluster.awaitCalm();
         assertThat(old.status().appliedIndex()).isGreaterThan(TARGET);
+    }
+
+    @Test
+    void a_read_shows_no_lower_index_at_a_server_that_has_yet_to_jump() {
+        Simulation cluster = Simulation.of(3).start();
+        SimServer leader = cluster.awaitLeader();
+        cluster.awaitCalm();
+        SimServer follower =
+                cluster.server(cluster.othersThan(leader.id()).get(0).value());
+        leader.storage().snapshots().hold();
+        leader.jump(TARGET);
+        cluster.awaitUntil("a follower has jumped", () -> follower.status().appliedIndex() >= TARGET);
+
+        long first = cluster.await(follower.read(ByteBuffer.allocate(1), Consistency.LINEARIZABLE))
+                .index();
+        long second = cluster.await(leader.read(ByteBuffer.allocate(1), Consistency.LINEARIZABLE))
+                .index();
+
+        assertThat(leader.storage().last().index()).isLessThan(TARGET);
+        assertThat(first).isGreaterThanOrEqualTo(TARGET).isLessThanOrEqualTo(second);
     }
 }

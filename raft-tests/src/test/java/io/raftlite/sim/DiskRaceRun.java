@@ -42,6 +42,10 @@ final class DiskRaceRun implements SimMachine, StorageContract.Bench {
     private static final List<String> SLOW_THREADS = List.of(
             "raft-settle", "raft-settle", "raft-settle", "raft-snapshot", "raft-reserve", "raft-disk", "raft-work");
 
+    interface Script {
+        void run(StorageFixture fixture) throws IOException;
+    }
+
     private interface Task<T> {
         T run() throws IOException;
     }
@@ -79,6 +83,21 @@ final class DiskRaceRun implements SimMachine, StorageContract.Bench {
         volume.beforeAccess(this::switchThreads);
     }
 
+    /**
+     * Creates the machine of a script, with a group whose threads stall only where the script blocks them.
+     *
+     * @param seed chooses the delays of threads
+     */
+    DiskRaceRun(long seed, MemoryVolume volume, MemoryVolume.Sizes sizes) {
+        this.seed = seed;
+        this.random = new Lots(seed, "disk races");
+        this.volume = volume;
+        this.sizes = sizes;
+        this.isPlain = false;
+        this.slowThread = "";
+        this.maxStallNanos = 0;
+    }
+
     /** One kind of thread stalls, and the others take many steps meanwhile: a snapshot, a compaction, and the next segment. */
     private void switchThreads(Path file) {
         SimJvm own = SimJvm.current();
@@ -91,10 +110,15 @@ final class DiskRaceRun implements SimMachine, StorageContract.Bench {
 
     /** Runs the seed, and returns its failure. */
     Optional<Throwable> run() {
+        return run(fixture -> StorageWorkload.run(fixture, seed, RESTARTS, MAX_STEPS));
+    }
+
+    /** Runs a script instead of the random workload, and returns its failure. */
+    Optional<Throwable> run(Script script) {
         SimJvm.reset();
         return threads.run(() -> {
             try (StorageFixture fixture = new StorageFixture(this::bench)) {
-                StorageWorkload.run(fixture, seed, RESTARTS, MAX_STEPS);
+                script.run(fixture);
             } catch (IOException refused) {
                 throw new SimulationException("an intact disk cannot be used: " + refused.getMessage(), refused);
             }

@@ -3,7 +3,9 @@ package io.raftlite.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,5 +28,16 @@ class DiskRacesTest {
                                     + seed)
                     .isEmpty();
         }
+    }
+
+    @Test
+    void a_checkpoint_keeps_the_records_that_a_failed_fsync_of_their_group_may_have_dropped()
+            throws ReflectiveOperationException {
+        Supplier<?> scenario = (Supplier<?>) new EngineClassLoader(Map.of())
+                .loadClass(CheckpointRaceScenario.class.getName())
+                .getConstructor()
+                .newInstance();
+
+        assertThat(scenario.get()).isEqualTo(Optional.empty());
     }
 }
