@@ -4,6 +4,7 @@ import io.raftlite.Configuration;
 import io.raftlite.Message;
 import io.raftlite.NodeId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -103,23 +104,36 @@ final class StallPhase {
         for (SimServer server : world.servers()) {
             inject(server, fault, slowNanos + random.between(0, slowNanos / 2));
         }
-        int changes = 0;
         long leaderTerm = term;
-        long leaderDelayNanos = 0;
+        List<Long> leaderDelays = new ArrayList<>();
         for (long endNanos = world.now() + ALL_SLOW.toNanos(); world.step(endNanos); ) {
             SimServer leader = world.leader().orElse(null);
             if (leader != null && leader.status().term() > leaderTerm) {
-                // Further changes to ever faster machines end at the fastest one, so they are no circle.
-                changes += leader.machineDelayNanos() < leaderDelayNanos ? 0 : 1;
-                leaderDelayNanos = leader.machineDelayNanos();
+                leaderDelays.add(leader.machineDelayNanos());
                 leaderTerm = leader.status().term();
             }
         }
+        int changes = countChanges(leaderDelays);
         // A slow machine shows who does better, so only a leader whose backlog has grown beyond that of another one
         // gives way.
         int limit = fault == Fault.HUNG_MACHINE ? 1 : MAX_CHANGES;
         SafetyChecker.require(changes <= limit, "leadership circles: " + changes + " changes during " + fault);
         world.coverage().count(Situation.ALL_STALLED);
+    }
+
+    /**
+     * Counts the changes of leader. Further changes to ever faster machines end at the fastest one, so they are no circle.
+     *
+     * @param leaderDelays the delay of each new leader's state machine
+     */
+    static int countChanges(List<Long> leaderDelays) {
+        int changes = 0;
+        long previous = 0;
+        for (long delay : leaderDelays) {
+            changes += delay < previous ? 0 : 1;
+            previous = delay;
+        }
+        return changes;
     }
 
     private long highestTerm() {

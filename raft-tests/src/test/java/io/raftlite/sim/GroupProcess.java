@@ -232,8 +232,7 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
 
     /** Checks that the event loop runs a group's step in time; the next heartbeat would hide a missed wake-up. */
     private void requirePrompt(Replica replica) {
-        boolean wasPaused = context.host.pausedUntilNanos() != pausedUntilNanos;
-        long lateNanos = wasPaused ? 0 : group.now() - Math.max(stepDueNanos, pausedUntilNanos);
+        long lateNanos = lateNanos(group.now(), stepDueNanos, pausedUntilNanos, context.host.pausedUntilNanos());
         SafetyChecker.require(
                 lateNanos <= MAX_STEP_DELAY_NANOS,
                 () -> "a group waits too long for its step: " + lateNanos / FaultContext.MILLI + " ms at " + server);
@@ -243,6 +242,16 @@ final class GroupProcess implements SimProcess, SimulatedEngine.Monitor {
                 context.world.settings().leases() && deadlineNanos - group.now() < 1_000 * FaultContext.MILLI;
         stepDueNanos = isCertain ? deadlineNanos : Long.MAX_VALUE;
         pausedUntilNanos = context.host.pausedUntilNanos();
+    }
+
+    /**
+     * Returns how late a step is, apart from pauses of its process.
+     *
+     * @param knownPauseEnd the end of the last pause that had begun at the step before, perhaps within that step
+     * @param pauseEnd the end of the last pause
+     */
+    static long lateNanos(long now, long due, long knownPauseEnd, long pauseEnd) {
+        return pauseEnd != knownPauseEnd ? 0 : now - Math.max(due, pauseEnd);
     }
 
     @Override

@@ -82,4 +82,31 @@ class SimServerTest {
                 .isInstanceOf(SimulationException.class)
                 .hasMessage("the disk opens, though a bit of what was durable has flipped");
     }
+
+    @Test
+    void a_crash_that_is_due_when_the_faults_end_does_not_happen() {
+        Simulation cluster = Simulation.of(3).start();
+        SimServer server = cluster.awaitLeader();
+        server.crashAfterTurns(1);
+        cluster.awaitUntil("the crash is due", server::isCrashDue);
+
+        server.endFaults();
+        cluster.run(Duration.ofMillis(1));
+
+        assertThat(server.isRunning()).isTrue();
+    }
+
+    @Test
+    void the_clock_runs_after_a_restart_within_a_suspension() {
+        Simulation cluster = Simulation.of(3).start();
+        SimServer server = cluster.awaitLeader();
+        server.suspend(Duration.ofSeconds(10).toNanos());
+        server.crash();
+        server.start();
+        long startNanos = server.clock().nanoTime();
+
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(Duration.ofNanos(server.clock().nanoTime() - startNanos)).hasSeconds(1);
+    }
 }
