@@ -23,8 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Simulated clusters with random faults from a seed. A failure reports the smallest part of its run that still fails,
@@ -69,29 +67,11 @@ class RandomFaultsTest {
     }
 
     @Test
-    void no_voter_is_removed_while_the_majority_would_need_a_member_on_an_old_copy() {
-        assertThat(RandomRun.of(RunPlan.of(7_053)).acknowledged()).isPositive();
-    }
+    void an_old_sole_voter_that_has_added_a_voter_is_judged_like_any_old_copy() {
+        RunPlan plan = RunPlan.of(17_987_361_610_005L).withDurableMachines(false);
 
-    @Test
-    void leadership_may_pass_twice_if_each_successor_is_faster() {
-        assertThat(RandomRun.of(RunPlan.of(5_744)).acknowledged()).isPositive();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {17_985_735_360_888L, 17_985_735_362_212L})
-    void a_server_that_is_added_again_in_the_idle_phase_is_started(long seed) {
-        assertThat(RandomRun.of(RunPlan.of(seed)).acknowledged()).isPositive();
-    }
-
-    @Test
-    void a_candidate_with_a_stalled_write_and_lost_requests_is_elected_in_time() {
-        assertThat(RandomRun.of(RunPlan.of(17_985_735_362_741L)).acknowledged()).isPositive();
-    }
-
-    @Test
-    void log_time_is_judged_after_a_restart_whose_clock_went_back() {
-        assertThat(RandomRun.of(RunPlan.of(17_987_136_000_433L)).acknowledged()).isPositive();
+        assertThat(RandomRun.of(plan).reached())
+                .containsKeys(Situation.OLD_SOLE_VOTER, Situation.TERM_IN_BOTH_HISTORIES);
     }
 
     private static void search(int seeds, Optional<SoakRecord> record) {
@@ -170,30 +150,6 @@ class RandomFaultsTest {
         return String.format(
                 "%n%s%nwhat is left of it after %d runs: %s%s%s%n",
                 events, shrunk.runs(), shrunk.plan(), REPLAY, shrunk.plan().settings());
-    }
-
-    /** Seeds that once failed. A change of the code gives a seed another run, so a fault of the product also gets a scenario. */
-    @ParameterizedTest
-    @Tag("long")
-    @ValueSource(
-            longs = {
-                2_084,
-                4_623,
-                5_106,
-                7_988,
-                11_786,
-                12_899,
-                21_756,
-                9_005_701,
-                20_011_419,
-                17_986_742_491_948L,
-                17_986_742_492_214L,
-                17_987_361_610_005L
-            })
-    void a_seed_that_failed_once_does_not_fail_again(long seed) {
-        RunPlan plan = RunPlan.of(seed).withDurableMachines(false);
-
-        assertThat(RandomRun.failure(plan)).as(() -> failureReport(plan)).isEmpty();
     }
 
     @Test

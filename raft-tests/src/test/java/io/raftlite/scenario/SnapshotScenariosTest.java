@@ -156,8 +156,7 @@ class SnapshotScenariosTest {
     }
 
     /**
-     * The backoff after a failed snapshot download must stay short, because the quorum needs this follower (seed 21756
-     * of the random runs).
+     * The backoff after a failed snapshot download must stay short, because the quorum needs this follower.
      */
     @Test
     void the_only_follower_left_is_offered_a_snapshot_again_soon_after_its_pulls_succeed() {

@@ -81,12 +81,22 @@ class DriverFaultsTest {
     /** In this run C loses its disk before A has any entry, so A does not vote until C responds as a founder. */
     @Test
     void a_founder_that_waits_for_a_lost_one_votes_once_that_starts_on_an_empty_disk() {
-        assertThat(new DriverRun(577).run().operator().completed()).isOne();
+        DriverRun run = new DriverRun(577).run();
+
+        assertThat(run.hasStartedMissingFounder())
+                .as("the seed reaches its situation")
+                .isTrue();
+        assertThat(run.operator().completed()).isOne();
     }
 
     @Test
     void a_late_founder_may_get_a_delayed_append_of_a_leader_that_has_lost_its_disk() {
-        assertThat(new DriverRun(2_361).run().operator().completed()).isPositive();
+        DriverRun run = new DriverRun(2_361).run();
+
+        assertThat(run.hasLateFounderGotEntries())
+                .as("the seed reaches its situation")
+                .isTrue();
+        assertThat(run.operator().completed()).isPositive();
     }
 
     @Test

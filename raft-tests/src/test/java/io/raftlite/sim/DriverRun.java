@@ -34,6 +34,9 @@ final class DriverRun {
     /** Whether the last founder has not started yet. */
     private boolean isFounderLate;
 
+    private boolean hasStartedMissingFounder;
+    private boolean hasLateFounderGotEntries;
+
     DriverRun(long seed) {
         random = new Lots(seed, "faults");
         isInMemory = random.happens(0.3);
@@ -54,6 +57,16 @@ final class DriverRun {
 
     DriverCluster<Journal, ReplicaDriver> cluster() {
         return cluster;
+    }
+
+    /** Returns whether the operator had to follow the advice for {@code founder-missing}. */
+    boolean hasStartedMissingFounder() {
+        return hasStartedMissingFounder;
+    }
+
+    /** Returns whether a delayed append has reached the late founder while it met only a member that joins. */
+    boolean hasLateFounderGotEntries() {
+        return hasLateFounderGotEntries;
     }
 
     DriverOperator operator() {
@@ -136,6 +149,7 @@ final class DriverRun {
         assertThat(cluster.driver(LAST_FOUNDER).status().logId())
                 .as("the log id of a founder that has met only a member that joins")
                 .isIn(0L, logId);
+        hasLateFounderGotEntries = cluster.driver(LAST_FOUNDER).status().lastIndex() > 0;
     }
 
     private void submit(long command) {
@@ -167,6 +181,7 @@ final class DriverRun {
         }
         awaitOperator();
         if (bootstrap == Bootstrap.ALL && operator.startMissingFounder()) {
+            hasStartedMissingFounder = true;
             awaitOperator();
         }
         assertThat(operator.isIdle()).as("the last replacement is complete").isTrue();

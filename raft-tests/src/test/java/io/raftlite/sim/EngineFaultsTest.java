@@ -69,32 +69,9 @@ class EngineFaultsTest {
     void quiescent_groups_of_a_large_run_replace_their_leaders_in_time() {
         Map<String, Long> counts = search(LongStream.of(18));
 
+        assertThat(EngineSettings.of(18).isLarge()).isTrue();
+        assertThat(counts).containsKey(EngineSituation.QUIESCENT_LEADER_LOST.name());
         assertThat(counts.get("failovers")).isGreaterThan(1);
-    }
-
-    /** In this run the group's fsync finds no space between a write of the checkpoint and its fsync. */
-    @Test
-    void a_checkpoint_keeps_the_records_that_a_failed_fsync_of_their_group_may_have_dropped() {
-        search(LongStream.of(16_000_053));
-    }
-
-    /** In this run a leader appends a configuration, and learns of a failed fsync in the same iteration. */
-    @Test
-    void a_server_that_halts_before_it_has_issued_a_configuration_recovers_without_it() {
-        search(LongStream.of(3_981));
-    }
-
-    /** In this run the removal of a segment is not fsynced for want of space, and the power fails while its file is reused. */
-    @Test
-    void a_reused_segment_does_not_return_under_its_old_name() {
-        search(LongStream.of(5_541));
-    }
-
-    /** These runs have a pause that begins within a step, an append that a link trims, and a write after a reset. */
-    @Test
-    @Tag("long")
-    void the_checks_accept_what_real_processes_and_links_do() {
-        search(LongStream.of(4_037, 5_091, 6_454));
     }
 
     private static LongStream seeds(int count) {

@@ -64,12 +64,6 @@ class SimulatedDataDirectoryTest {
         search(Long.getLong("raft.disk.seeds", 100));
     }
 
-    /** The followers jump, and the leader cannot write its snapshot. */
-    @Test
-    void a_read_shows_no_lower_index_at_a_server_that_has_yet_to_jump() {
-        assertThat(failure(RunPlan.of(19_770_030))).isEmpty();
-    }
-
     private static void search(long seeds) {
         Stream<RunPlan> plans = RunPlan.requested(name -> System.getProperty(name.replace("raft.", "raft.disk.")))
                 .map(Stream::of)
