@@ -13,7 +13,7 @@ public enum Parameter {
     SKIP_LEADERLESS("skipLeaderless", Type.BOOLEAN),
     DETAILS("details", Type.BOOLEAN),
     KEY("key", Type.TEXT),
-    PREFIX("prefix", Type.TEXT, "to delete by prefix, POST /api/v1/txn with {\"then\":[{\"deletePrefix\":\"app/\"}]}"),
+    PREFIX("prefix", Type.TEXT),
     AFTER_KEY("after", Type.TEXT),
     AFTER_LINE("after", Type.NUMBER),
     LIMIT("limit", Type.NUMBER),

@@ -43,18 +43,17 @@ record QueryString(Map<Parameter, String> values, String pathAndQuery) {
             boolean isBoolean = declared.type() == Parameter.Type.BOOLEAN;
             String value = declared.read(parts.length > 1 ? ApiRequest.decode(parts[1]) : isBoolean ? "true" : "");
             String first = values.putIfAbsent(declared, value);
-            // Only reads take a prefix, and they use the first one.
-            if (declared.changesWrite() && declared != Parameter.PREFIX && first != null && !first.equals(value)) {
+            if (declared.changesWrite() && first != null && !first.equals(value)) {
                 throw new IllegalArgumentException("the parameter " + name + " has two values: give one");
             }
             return isBoolean ? name + "=" + value : pair;
         }
-        requireHarmless(name, route);
+        requireHarmless(name, parts.length > 1 ? parts[1] : "", route);
         return pair;
     }
 
-    private static void requireHarmless(String name, Route route) {
-        ForeignOptions.advice(name).ifPresent(advice -> route.refuseIfWrite(name, advice));
+    private static void requireHarmless(String name, String value, Route route) {
+        ForeignOptions.advice(name, value, route).ifPresent(advice -> route.refuseIfWrite(name, advice));
         for (Parameter known : OF_WRITES) {
             if (!known.toString().equalsIgnoreCase(name)) {
                 continue;

@@ -45,10 +45,11 @@ class ApiRequestsTest {
         "PUT,cas=0,If-None-Match: *",
         "DELETE,cas=7,If-Match",
         "PUT,prevExist=false,If-None-Match: *",
-        "PUT,previndex=7,If-Match",
+        "PUT,prevIndex=7,If-Match",
         "PUT,prevValue=x,/api/v1/compare-and-set",
         "PUT,acquire=4ca8e74b,/api/v1/locks",
         "PUT,release=4ca8e74b,/api/v1/locks",
+        "DELETE,prefix=true,deletePrefix",
         "DELETE,recurse,deletePrefix",
         "DELETE,recursive=true,deletePrefix",
         "DELETE,range_end=z,deletePrefix",
@@ -67,6 +68,32 @@ class ApiRequestsTest {
         assertThat(refused.body()).contains("nothing was done", ours);
         assertThat(cluster.send("GET", "/api/v1/kv/slot?raw&" + query, "").body())
                 .isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT,kv/slot?_dc=17",
+        "PUT,kv/slot?DC=east&Value=1&c_a_s=0&Prefix=a",
+        "PUT,kv/slot?recurse&prev_kv=true",
+        "PUT,kv/slot?flags=0&dir=false&refresh=false&dc=",
+        "DELETE,kv/slot?release=2.1&value=x&flags=1&recursive=false",
+        "POST,snapshot?release=2.1",
+        "POST,snapshot?prefix=nightly&dir=backups",
+        "POST,sessions?dc=east"
+    })
+    void write_ignores_a_parameter_that_would_not_change_it(String method, String target) throws Exception {
+        HttpResponse<String> response = cluster.send(method, "/api/v1/" + target, "");
+
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POST,txn,ns", "POST,restore,dc", "POST,restore,prefix", "DELETE,leases,prefix"})
+    void write_of_many_keys_refuses_a_parameter_that_would_confine_it(String method, String path, String name)
+            throws Exception {
+        HttpResponse<String> refused = cluster.send(method, "/api/v1/" + path + "?" + name + "=a", "");
+
+        assertThat(refused.body()).contains("does not take " + name);
     }
 
     @Test
