@@ -298,8 +298,8 @@ class RolesTest {
             } else if (HARMLESS_TO_REPEAT.contains(route)
                     || WITHOUT_KEYS.matcher(route).matches()) {
                 assertThat(response).as(row.toString()).doesNotContain("Idempotency-Key");
-            } else if (row.toString().endsWith("/orders/api/v1/restore")) {
-                // ApiBackupTest repeats a restore with a real backup.
+            } else if (route.endsWith("/api/v1/restore")) {
+                // ApiBackupTest and NodeBackupTest repeat a restore with a real backup.
                 assertThat(response).as(row.toString()).contains("bad-backup");
             } else {
                 assertThat(response).as(row.toString()).containsPattern("(not take|cannot have an) Idempotency-Key");

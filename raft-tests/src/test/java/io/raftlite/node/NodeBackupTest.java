@@ -244,6 +244,59 @@ class NodeBackupTest {
     }
 
     @Test
+    void any_machine_is_restored_once_for_an_idempotency_key_at_whichever_member() throws Exception {
+        Map<String, URI> members = members(2);
+        for (String id : members.keySet()) {
+            start(members, id, config -> RaftNode.start(config, new Notes()));
+        }
+        write(leader(), "old");
+        Path file = directory.resolve("backup");
+        leader().backup(file);
+        Path damaged = Files.writeString(directory.resolve("damaged"), "no backup");
+
+        for (URI first : members.values()) {
+            String key = "first at " + first;
+            assertThat(restore(first, damaged, key).body()).contains("bad-backup");
+            assertThat(restore(first, file, key).statusCode()).isEqualTo(200);
+            write(leader(), "later");
+
+            for (URI member : members.values()) {
+                assertThat(restore(member, file, key).body()).contains("\"code\":\"restored\"");
+            }
+            assertThat(text(leader(), write(leader(), "!"))).isEqualTo("oldlater!");
+        }
+    }
+
+    @Test
+    void the_key_of_a_restore_halts_no_machine_that_identifies_only_its_own_commands() throws Exception {
+        Map<String, URI> members = members(1);
+        start(members, "A", config -> RaftNode.start(config, new StrictCount()));
+        Path file = directory.resolve("backup");
+        long index = leader().backup(file);
+
+        HttpResponse<String> refusal = restore(members.get("A"), file, "monday");
+
+        assertThat(refusal.statusCode()).isEqualTo(400);
+        assertThat(refusal.body()).contains("the method identity");
+        assertThat(leader().restore(file)).isGreaterThan(index);
+    }
+
+    private static final class StrictCount extends Count {
+        @Override
+        public ByteBuffer identity(ByteBuffer command) {
+            throw new IllegalArgumentException("unknown command");
+        }
+    }
+
+    private static HttpResponse<String> restore(URI member, Path backup, String key) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(member.resolve("/api/v1/restore?force"))
+                .header("Idempotency-Key", key)
+                .POST(BodyPublishers.ofFile(backup))
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofString());
+    }
+
+    @Test
     @Tag("long")
     void a_restore_resumes_under_another_leader() throws Exception {
         Map<String, URI> members = members(3);
@@ -282,7 +335,7 @@ class NodeBackupTest {
     }
 
     /** Counts, and records each state that it is given. */
-    private static final class Count extends TypedMachine<Long, Long, Long> {
+    private static class Count extends TypedMachine<Long, Long, Long> {
         private final List<Long> restored = new CopyOnWriteArrayList<>();
         private long sum;
 

@@ -126,6 +126,11 @@ public final class RestoreProtocol {
         return header(DROP, Long.BYTES).putLong(index).flip();
     }
 
+    /** Returns a command that changes nothing, in every release: it drops a restore that cannot exist. */
+    static ByteBuffer noOp() {
+        return drop(0);
+    }
+
     private static ByteBuffer header(byte kind, int more) {
         return ByteBuffer.allocate(HEADER_BYTES + more).put(mark()).put(kind);
     }

@@ -150,6 +150,12 @@ public final class Calls implements AutoCloseable {
         return call(queue(), new Call.Submit(copy(command), ANONYMOUS), true);
     }
 
+    /** Like {@link #execute(String, ByteBuffer, Origin)}, but also accepts the commands of a restore. */
+    public CompletableFuture<Applied> submitOwn(String client, ByteBuffer command, Origin.Keyed key) {
+        long owner = client.isEmpty() ? SessionOwners.ANYBODY : SessionOwners.of(client);
+        return call(queue(), new Call.Submit(copy(command), key, owner), false);
+    }
+
     private CompletableFuture<Applied> call(CallQueue queue, Call call, boolean isOnce) {
         return isLocalOnly ? completer.relay(context.execute(call)) : queue.call(call, isOnce);
     }

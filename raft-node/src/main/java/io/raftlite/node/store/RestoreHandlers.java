@@ -7,6 +7,7 @@ import io.raftlite.Status;
 import io.raftlite.node.api.Gateway;
 import io.raftlite.node.api.MembershipView;
 import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.node.calls.Calls;
@@ -22,7 +23,6 @@ import io.raftlite.node.kv.Scan;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.BackupHeader;
 import io.raftlite.replica.Applied;
-import io.raftlite.replica.Origin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -93,11 +93,8 @@ final class RestoreHandlers {
                 return Problem.NOT_EMPTY.response(
                         "the store of this cluster is not empty, and " + whose + "; nothing was done", members);
             }
-            if (isRepeated(request)) {
-                return Problem.RESTORED.withHint(
-                        "check the data; to restore again, use a new key",
-                        "an earlier request had this idempotency key, and may have restored its backup; this one has done nothing",
-                        members);
+            if (RepeatedRestore.isRepeated(request, node.calls(), StoreReplacement.announcement())) {
+                return RepeatedRestore.response(members);
             }
             logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.originForLog());
             return replace(file, force, whose);
@@ -114,28 +111,6 @@ final class RestoreHandlers {
                 return Problem.CONFLICT.withHint("repeat the restore", String.valueOf(reason.getMessage()), members);
             }
             return Problem.of(reason).response("the restore failed: " + reason.getMessage(), members);
-        }
-    }
-
-    /**
-     * A restore takes many commands, and its repetition would erase the writes since. So the idempotency key goes with one that changes
-     * nothing, and only the request that applies it may continue.
-     */
-    private boolean isRepeated(ApiRequest request) {
-        if (!(request.origin() instanceof Origin.Keyed key)) {
-            return false;
-        }
-        try {
-            return node.calls()
-                    .execute(request.sender().rights().client(), StoreReplacement.announcement(), key)
-                    .join()
-                    .replayed();
-        } catch (CompletionException failure) {
-            Problem problem = Problem.of(Calls.reason(failure));
-            if (problem == Problem.RESTORED || problem == Problem.ALREADY_SEEN) {
-                return true;
-            }
-            throw failure;
         }
     }
 

@@ -1,0 +1,55 @@
+package io.raftlite.node.api;
+
+import io.raftlite.node.calls.Calls;
+import io.raftlite.node.http.ApiRequest;
+import io.raftlite.node.http.ApiResponse;
+import io.raftlite.node.http.Problem;
+import io.raftlite.replica.Origin;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Honours the idempotency key of a restore.
+ *
+ * <p>A restore takes many commands, and its repetition would erase the writes since. So the key goes with a command that changes
+ * nothing, and only the request that applies it may continue.
+ */
+public final class RepeatedRestore {
+    /** A query that the node executes itself. Its result is such a command for any state machine, or empty if the machine would halt at it. */
+    public static final ByteBuffer NO_OP_QUERY =
+            StandardCharsets.US_ASCII.encode("\u0000raft-lite:restore-no-op").asReadOnlyBuffer();
+
+    private RepeatedRestore() {}
+
+    /**
+     * Uses up the key of a request, if it has one, and returns whether an earlier request had it. Blocks.
+     *
+     * @param noOp a command that changes nothing
+     * @throws io.raftlite.RaftException if that command fails
+     */
+    public static boolean isRepeated(ApiRequest request, Calls calls, ByteBuffer noOp) {
+        if (!(request.origin() instanceof Origin.Keyed key)) {
+            return false;
+        }
+        try {
+            return calls.submitOwn(request.sender().rights().client(), noOp, key)
+                    .join()
+                    .replayed();
+        } catch (CompletionException failure) {
+            Problem problem = Problem.of(Calls.reason(failure));
+            if (problem == Problem.RESTORED || problem == Problem.ALREADY_SEEN) {
+                return true;
+            }
+            throw Calls.reason(failure);
+        }
+    }
+
+    /** Returns the response to a repeat. */
+    public static ApiResponse response(MembershipView members) {
+        return Problem.RESTORED.withHint(
+                "check the data; to restore again, use a new key",
+                "an earlier request had this idempotency key, and may have restored its backup; this one has done nothing",
+                members);
+    }
+}
