@@ -9,6 +9,7 @@ module io.raftlite.client {
     requires io.raftlite.common;
     requires okhttp3;
     requires org.slf4j;
+    requires static com.fasterxml.jackson.annotation;
     requires static HdrHistogram;
     requires static info.picocli;
     requires static org.jspecify;

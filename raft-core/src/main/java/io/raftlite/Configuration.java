@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param logId the random identity of the log, which each configuration takes from the one before it; 0 until the
  *     incarnation of a member is recorded. If it is given as 0, it is derived from the incarnations
  */
+@HasDerivedGetters
 public record Configuration(List<Member> members, List<NodeId> outgoing, long recoveries, long logId) {
     /**
      * The configuration of a server that waits for a cluster to contact it: it has no members, and the server starts no

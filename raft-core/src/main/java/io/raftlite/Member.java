@@ -9,6 +9,7 @@ package io.raftlite;
  * @param incarnation the incarnation of this member, or 0 if not yet known. Another incarnation, which means a wiped
  *     disk, is refused until the member is {@linkplain RepairStep repaired}
  */
+@HasDerivedGetters
 public record Member(NodeId id, String address, Kind kind, long incarnation) implements Comparable<Member> {
     /** The maximum length of an address. */
     public static final int MAX_ADDRESS_CHARACTERS = 1_024;

@@ -9,6 +9,7 @@ import java.util.OptionalLong;
  * <p>Messages are immutable values. They are handled by double dispatch through {@link Handler}, so that the compiler
  * finds every handler that lacks a new kind. The constructors refuse what no correct peer can send.
  */
+@HasDerivedGetters
 public sealed interface Message {
     /** Returns sender and receiver. */
     Envelope envelope();

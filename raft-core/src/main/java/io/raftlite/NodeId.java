@@ -8,6 +8,7 @@ package io.raftlite;
  *
  * @param value the text, or the empty text for {@link #NONE}
  */
+@HasDerivedGetters
 public record NodeId(String value) implements Comparable<NodeId> {
     /** Means "nobody": no vote given, no leader known. It is never a member. */
     public static final NodeId NONE = new NodeId("");

@@ -17,6 +17,7 @@ import java.util.List;
  * @param lastIndex the index of the last entry, or that of {@code base} if the log is empty
  * @param tail the newest entries, contiguous, the last at {@code lastIndex}; empty only if the log is empty
  */
+@HasDerivedGetters
 public record RecoveredState(
         HardState hardState,
         long commitHint,

@@ -10,6 +10,7 @@ import java.util.Objects;
  * @param index the last entry that the compared states have
  * @param members all members, in the order of {@link ClusterStatus#nodes()}
  */
+@HasDerivedGetters
 public record DataCheck(long index, List<Digest> members) {
     /**
      * What one member had.
@@ -19,6 +20,7 @@ public record DataCheck(long index, List<Digest> members) {
      * @param problem why it was not compared; empty if it was
      * @param isDown whether no process runs at its address, as far as the client can tell
      */
+    @HasDerivedGetters
     public record Digest(String name, String sha256, String problem, boolean isDown) {
 
         /** Creates the digest of a member that runs. */

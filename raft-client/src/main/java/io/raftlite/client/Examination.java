@@ -10,6 +10,7 @@ import java.util.Objects;
  * @param asked the number of nodes that were asked, members or not
  * @param findings the findings, worst first
  */
+@HasDerivedGetters
 public record Examination(ClusterStatus status, int asked, List<Finding> findings) {
     /**
      * A problem or a remark.

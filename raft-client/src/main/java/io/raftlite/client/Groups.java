@@ -34,6 +34,7 @@ public record Groups(List<Group> all, List<Leftover> leftovers, List<Leftover> o
      * @param move the move that is in progress
      * @param standbys the nodes that keep a copy of it, and are not meant to vote
      */
+    @HasDerivedGetters
     public record Group(String name, String kind, List<Node> members, Optional<Move> move, List<Node> standbys) {
         public Group {
             members = List.copyOf(members);

@@ -19,6 +19,7 @@ public record KeyPage(List<Item> items, Optional<String> next) {
      * @param version the index of the command that last changed it; 0 for a folder
      * @param isBinary whether the value is not UTF-8. The constructor then takes it in base64
      */
+    @HasDerivedGetters
     public record Item(String key, String value, long version, boolean isBinary) {
         public Item {
             Objects.requireNonNull(key, "key");

@@ -32,6 +32,7 @@ public record Members(long index, boolean joint, List<Member> all, String json) 
      * @param refusalCode identifies the cause of {@code refusal} for programs, such as {@code wiped} for a member that has lost its
      *     data; empty if nothing is refused, and from a node of release 1.2
      */
+    @HasDerivedGetters
     public record Member(
             String id,
             String name,

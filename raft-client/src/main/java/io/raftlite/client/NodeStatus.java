@@ -29,6 +29,7 @@ import java.net.URI;
  * @param problemCode identifies {@code problem} for programs, such as {@code stopped} or {@code unauthorized}; empty if there is none
  * @param health its state as a member, such as {@code ok}, {@code down} or {@code disk-full}; {@code troubleshooting.md} lists all
  */
+@HasDerivedGetters
 public record NodeStatus(
         URI url,
         String id,

@@ -11,6 +11,7 @@ import java.util.List;
  * @param tolerates how many further failures every continuing group tolerates, once its new members have caught up
  * @param groups one for each group, and for the catalog; a cluster without groups has one with an empty name
  */
+@HasDerivedGetters
 public record Recovery(
         String plan,
         boolean staged,

@@ -81,8 +81,14 @@ final class ImportRulesTest {
             "java.util.concurrent.Executor");
 
     @ArchTest
-    static final ArchRule the_protocol_sees_only_itself_and_a_little_of_the_jdk =
-            classes().that().resideInAPackage(CORE).should().onlyDependOnClassesThat(areAmong(with(PROTOCOL, CORE)));
+    static final ArchRule the_protocol_sees_only_itself_and_a_little_of_the_jdk = classes()
+            .that()
+            .resideInAPackage(CORE)
+            .and()
+            // It only carries annotations of Jackson, which need not be present at run time.
+            .doNotHaveFullyQualifiedName(CORE + ".HasDerivedGetters")
+            .should()
+            .onlyDependOnClassesThat(areAmong(with(PROTOCOL, CORE)));
 
     @ArchTest
     static final ArchRule a_replica_sees_the_protocol_and_adds_streams_and_futures = classes()
