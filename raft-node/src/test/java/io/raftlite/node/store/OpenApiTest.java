@@ -264,6 +264,39 @@ class OpenApiTest {
                 .equals(schema.get("format")));
     }
 
+    /**
+     * OpenAPI Generator for Go refuses unknown fields by default. {@code additionalProperties} changes that, except beside {@code allOf}. But
+     * it adds a map to the struct, which programs then cannot compare. So structs of plain values turn the strict decoder off instead.
+     */
+    @Test
+    void every_object_in_a_response_admits_unknown_fields() throws IOException {
+        JsonObject whole = wholeDocument();
+        List<JsonElement> responses = objectsWith("responses", whole.get("paths"))
+                .flatMap(operation -> withReferred(operation.get("responses"), whole))
+                .distinct()
+                .toList();
+
+        assertThat(responses.stream().flatMap(part -> objectsWith("properties", part)))
+                .isNotEmpty()
+                .allMatch(schema ->
+                        new JsonPrimitive(true).equals(schema.get("additionalProperties")) || isLenientInGo(schema));
+        assertThat(responses.stream().flatMap(part -> objectsWith("allOf", part)))
+                .allMatch(OpenApiTest::isLenientInGo);
+    }
+
+    private static boolean isLenientInGo(JsonObject schema) {
+        return new JsonPrimitive(false).equals(schema.get("x-go-generate-unmarshal-json"));
+    }
+
+    /** Returns a part of the document, and all components to which it leads. */
+    private static Stream<JsonElement> withReferred(JsonElement part, JsonObject whole) {
+        Stream<JsonElement> referred = objectsWith("$ref", part)
+                .map(reference -> reference.get("$ref").getAsString().split("/", -1))
+                .map(path ->
+                        whole.getAsJsonObject(path[1]).getAsJsonObject(path[2]).get(path[3]));
+        return Stream.concat(Stream.of(part), referred.flatMap(component -> withReferred(component, whole)));
+    }
+
     /** For {@code "type": ["object", "null"]}, openapi-python-client may generate code that imports a missing class. */
     @Test
     void an_object_that_may_be_null_is_one_of_two_schemas() throws IOException {
