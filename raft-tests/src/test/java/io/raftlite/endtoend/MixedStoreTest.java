@@ -26,7 +26,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gives random commands to the store of this release and to that of the earlier one. {@code -Draft.first=N} sets the seed. */
 @Tag("mixed")
@@ -84,10 +85,16 @@ class MixedStoreTest {
         }
     }
 
-    @Test
-    void results_identities_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release() throws Exception {
+    static Stream<ReleaseCommit> releases() {
+        return Stream.of(ReleaseCommit.RELEASE_1_5, ReleaseCommit.LAST);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void results_identities_snapshots_and_the_limit_of_a_restore_are_those_of_the_earlier_release(ReleaseCommit release)
+            throws Exception {
         System.out.println("seed " + SEED);
-        URL[] jar = {EarlierVersion.build().nodeJar().toUri().toURL()};
+        URL[] jar = {EarlierVersion.build(release).nodeJar().toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(jar, ClassLoader.getPlatformClassLoader())) {
             Store earlier = Store.of(loader);
             Store current = Store.of(getClass().getClassLoader());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rolls the example {@code second-release} through three processes under load. Its first release runs on the earlier library. */
+/** Rolls the example {@code second-release} through three processes under load. Its first release runs on a library without versions. */
 @Tag("mixed")
 @ExtendWith(SkipReason.class)
 class SecondReleaseTest {
@@ -49,7 +49,7 @@ class SecondReleaseTest {
 
     @Test
     void a_changed_rule_a_new_command_and_a_migration_keep_every_booking() throws Exception {
-        Path earlier = EarlierVersion.build().nodeJar();
+        Path earlier = EarlierVersion.build(ReleaseCommit.RELEASE_1_5).nodeJar();
         List<Integer> ports = FreePorts.find(3);
         JavaPrograms.compileExample("second-release", ports, directory);
         IDS.forEach(id -> start(id, "1", earlier));
