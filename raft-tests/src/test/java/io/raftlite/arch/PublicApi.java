@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Lists the public API of a module: a line for each type, each of its interfaces, and each member.
  *
  * <p>The line of a type also has the parts to which nothing may be added, because programs may list all of them: the
- * constants of an enum, the first components of a record, the subclasses of a sealed type.
+ * constants of an enum, the components of a record, the subclasses of a sealed type.
  */
 final class PublicApi {
     private static final Pattern OURS = Pattern.compile("io\\.raftlite(\\.[\\w$]+)+");

@@ -4,18 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftlite.Raft;
 import io.raftlite.client.RaftClient;
+import io.raftlite.endtoend.ReleaseCommit;
+import io.raftlite.endtoend.SkipReason;
 import io.raftlite.http.HttpTransport;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.storage.DataDirectory;
 import io.raftlite.sim.Simulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,8 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>All public types in the packages for programs are promised; in other packages, those types that the file names.
  * A new type fails the test until somebody adds its line to the file. New members fail it until
- * {@code -Draft.api.rewrite} has added theirs.
+ * {@code -Draft.api.rewrite} has added theirs. A commit may edit the file, so the file is compared with that of the last release too.
  */
+@ExtendWith(SkipReason.class)
 class PublicApiTest {
     private static final Set<String> PACKAGES = Set.of(
             "io.raftlite",
@@ -43,6 +50,7 @@ class PublicApiTest {
             "io.raftlite.testing");
     private static final Pattern TYPE = Pattern.compile(": [a-z ]*(class|interface|enum|record)\\b");
     private static final Pattern SOURCES = Pattern.compile("<include>(io/raftlite/.*\\.java)</include>");
+    private static final Pattern GETTER = Pattern.compile(": public (?!static |void ).* (is|get)\\w+\\(\\)");
     private static final String SITUATION = "io.raftlite.sim.Situation";
 
     static Stream<Arguments> modules() {
@@ -64,23 +72,13 @@ class PublicApiTest {
 
         SortedSet<String> today =
                 PublicApi.of(one, type -> PACKAGES.contains(type.getPackageName()) || types.contains(type.getName()));
-        SortedSet<String> lost = without(promised, today);
-        lost.removeIf(line -> isLonger(line, today));
         SortedSet<String> more = without(today, promised);
 
-        assertThat(lost)
+        assertThat(breaks(promised, today))
                 .as(
-                        "%s promises this to programs, and it is gone or has changed. Bring it back. Delete a line"
-                                + " only if it was never on the main branch",
+                        "This breaks what %s promises to programs. Change a line only if it was never on the main branch",
                         file)
                 .isEmpty();
-        Set<String> sealed = types(promised, " permits ");
-        assertThat(more)
-                .as("Programs that implement this type lack the new method; give it a default")
-                .noneMatch(line -> line.contains(": public abstract ")
-                        && line.contains("(")
-                        && types.contains(type(line))
-                        && !sealed.contains(type(line)));
         assertThat(more)
                 .as(
                         "A public type here is promised to programs for good. Make it package-private, or add its line to %s",
@@ -96,6 +94,65 @@ class PublicApiTest {
                                 + "mvn test -Dtest=PublicApiTest -Draft.api.rewrite",
                         file)
                 .isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("modules")
+    void a_module_promises_all_that_the_last_release_has_promised(String module) throws Exception {
+        SortedSet<String> today = new TreeSet<>(Files.readAllLines(Path.of("..", module, "api.txt")));
+
+        assertThat(breaks(promisedBy(ReleaseCommit.LAST, module), today))
+                .as("This breaks programs of the last release")
+                .isEmpty();
+    }
+
+    @Test
+    void the_comparison_finds_the_records_and_the_getter_that_broke_programs_of_release_1_5() throws Exception {
+        List<String> breaks = breaks(
+                promisedBy(ReleaseCommit.RELEASE_1_5, "raft-client"),
+                promisedBy(ReleaseCommit.RELEASE_1_6, "raft-client"));
+
+        assertThat(breaks)
+                .anyMatch(line -> line.contains("isFolder()"))
+                .filteredOn(line -> line.contains("java.lang.Record"))
+                .map(line -> type(line).replace("io.raftlite.client.", ""))
+                .containsExactlyInAnyOrder(
+                        "KeyChange", "KeyPage$Item", "NodeStatus", "TransactionResult", "TransactionResult$KeyState");
+    }
+
+    private static SortedSet<String> promisedBy(ReleaseCommit release, String module) throws Exception {
+        return new TreeSet<>(release.read(module + "/api.txt").lines().toList());
+    }
+
+    /** Returns each line whose loss or addition breaks programs, with what to do. */
+    private static List<String> breaks(SortedSet<String> promised, SortedSet<String> today) {
+        List<String> breaks = new ArrayList<>();
+        for (String line : without(promised, today)) {
+            if (!isLonger(line, today)) {
+                breaks.add(line + " is gone or has changed; bring it back");
+            }
+        }
+        Set<String> types = types(promised, "");
+        Set<String> sealed = types(promised, " permits ");
+        Set<String> records = recordsAndTheirInterfaces(promised);
+        for (String line : without(today, promised)) {
+            boolean isAbstractMethod = line.contains(" abstract ") && line.contains("(");
+            if (isAbstractMethod && types.contains(type(line)) && !sealed.contains(type(line))) {
+                breaks.add(line + " is missing in programs that implement the type; give it a default");
+            }
+            if (records.contains(type(line)) && GETTER.matcher(line).find()) {
+                breaks.add(line + " is a new field for Jackson; name it without \"is\" or \"get\"");
+            }
+        }
+        return breaks;
+    }
+
+    private static Set<String> recordsAndTheirInterfaces(Set<String> lines) {
+        Set<String> records = types(lines, " extends java.lang.Record");
+        Stream<String> interfaces = lines.stream()
+                .filter(line -> records.contains(type(line)) && line.contains(": implements "))
+                .map(line -> line.replaceAll(".*: implements |<.*", ""));
+        return Stream.concat(records.stream(), interfaces).collect(Collectors.toSet());
     }
 
     /** The other modules export only their API, or have no other public types. */
@@ -122,18 +179,15 @@ class PublicApiTest {
     }
 
     /**
-     * Returns whether a record only has more components at its end: its earlier constructor has a line of its own, and
-     * must stay. The enum Situation may grow too, because programs only count its constants. So may the subclasses
+     * Returns whether a type has only grown where it may. The enum Situation may grow, because programs only count its constants. So may the subclasses
      * of a sealed class that is not abstract: a switch over it has a case for the class itself.
      */
     private static boolean isLonger(String line, Set<String> today) {
-        boolean mayGrow =
-                line.contains(" extends java.lang.Record with ") || type(line).equals(SITUATION);
         if (line.contains(": public class ") && line.contains(" permits ")) {
             String[] parts = line.split(" permits ", 2);
             return today.stream().anyMatch(now -> now.startsWith(parts[0] + " permits ") && now.contains(parts[1]));
         }
-        return mayGrow && today.stream().anyMatch(now -> now.startsWith(line + ", "));
+        return type(line).equals(SITUATION) && today.stream().anyMatch(now -> now.startsWith(line + ", "));
     }
 
     /** Returns the names of the types whose lines contain a text. */

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /** Prints why a test is skipped, which Maven does not. */
-final class SkipReason implements TestWatcher {
+public final class SkipReason implements TestWatcher {
     @Override
     public void testAborted(ExtensionContext context, Throwable cause) {
         System.out.println(context.getRequiredTestClass().getSimpleName() + ": " + cause.getMessage());

@@ -1,0 +1,85 @@
+package io.raftlite.arch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.raftlite.endtoend.ReleaseCommit;
+import io.raftlite.endtoend.SkipReason;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Compares {@code openapi.json} with that of the last release. */
+@ExtendWith(SkipReason.class)
+class ReleasedOpenApiTest {
+    private static final String DOCUMENT = "raft-node/src/main/resources/io/raftlite/node/api/openapi.json";
+    private static final String SAMPLE = """
+            {paths: {keys: {post: {operationId: put, parameters: [{name: ttl, in: query}],
+                requestBody: {schema: {properties: {mode: {enum: [fast]}}}},
+                responses: {200: {schema: {$ref: "#/components/schemas/Key"}}}}}},
+             components: {schemas: {Key: {required: [state], properties: {state: {enum: [live]}, description: {type: string}}}}}}
+            """;
+
+    @Test
+    void clients_of_the_last_release_keep_working() throws Exception {
+        assertThat(breaks(ReleaseCommit.LAST.read(DOCUMENT), Files.readString(Path.of("..", DOCUMENT))))
+                .as("This breaks clients of the last release; see \"What users rely on\" in CONTRIBUTING.md")
+                .isEmpty();
+    }
+
+    @Test
+    void the_comparison_finds_the_field_and_the_code_that_broke_clients_of_release_1_5() throws Exception {
+        assertThat(breaks(ReleaseCommit.RELEASE_1_5.read(DOCUMENT), ReleaseCommit.RELEASE_1_6.read(DOCUMENT)))
+                .contains("schemas/Value gains ttlMillis", "schemas/Problem/code gains not-text");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            keys:          | values:                                  | paths loses keys
+            post:          | patch:                                   | paths/keys loses post
+            put            | set                                      | operationId has changed
+            ttl            | expiry                                   | post loses ttl
+            query}         | query, required: true}                   | ttl gains required true
+            query}         | query}, {name: all, required: true}      | post gains required all
+            [fast]         | [slow]                                   | mode loses enum fast
+            200            | 201                                      | responses loses 200
+            Key            | Entry                                    | $ref has changed
+            description    | text                                     | Key loses description
+            [state]        | []                                       | Key loses required state
+            string}        | [string, integer]}                       | description gains type integer
+            string}        | string}, age: {}                         | Key gains age
+            required:      | allOf: [], required:                     | Key gains allOf
+            [live]         | [live, gone]                             | state gains gone
+            [live]         | [live, gone], x-opt-in: {gone: ttl}      | state gains gone
+            """)
+    void the_comparison_finds_a_break(String before, String now, String expected) {
+        assertThat(breaks(SAMPLE, SAMPLE.replace(before, now))).anyMatch(found -> found.endsWith(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            query} | query}, {name: more}
+            mode:  | more: {}, mode:
+            post:  | get: {operationId: more}, post:
+            """)
+    void a_response_may_grow_for_a_request_that_opts_in(String before, String now) {
+        String grown = SAMPLE.replace("[live]", "[live, gone], x-opt-in: {gone: more}")
+                .replace("properties: {state", "x-opt-in: {age: more}, properties: {age: {}, state");
+
+        assertThat(breaks(SAMPLE, grown)).hasSize(2);
+        assertThat(breaks(SAMPLE, grown.replace(before, now))).isEmpty();
+    }
+
+    private static Set<String> breaks(String released, String today) {
+        return OpenApiComparison.breaks(parse(released), parse(today));
+    }
+
+    private static JsonObject parse(String document) {
+        return JsonParser.parseString(document).getAsJsonObject();
+    }
+}
