@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Calls every operation of {@code openapi.json} with generated clients, as {@code operations.json} lists them. The store was started
@@ -28,11 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(SkipReason.class)
 class EveryOperationTest {
-    private static final Path WALKS = Jars.root().resolve("raft-tests/src/test/resources/clients");
-
-    /** The document with the routes of all kinds of nodes. */
-    private static final Path DOCUMENT =
-            Jars.root().resolve("raft-node/src/main/resources/io/raftlite/node/api/openapi.json");
+    private static final Path DOCUMENT = Jars.root().resolve(ClientSources.DOCUMENT);
 
     @TempDir
     Path directory;
@@ -44,15 +42,17 @@ class EveryOperationTest {
                 .filter(JsonElement::isJsonObject)
                 .map(operation -> operation.getAsJsonObject().get("operationId").getAsString());
 
-        assertThat(steps().map(step -> step.get("call").getAsString()))
+        assertThat(steps(Jars.root().resolve(ClientSources.SAMPLES))
+                        .map(step -> step.get("call").getAsString()))
                 .containsAll(documented.filter(name -> !name.equals("events")).toList());
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("clients")
-    void a_generated_python_client_reads_every_response() throws Exception {
+    void a_generated_python_client_reads_every_response(ClientSources sources) throws Exception {
         require("openapi-python-client", "install it: pip install openapi-python-client");
-        prepare("operations.py");
+        prepare(sources, "operations.py");
 
         run("openapi-python-client generate --path openapi.json --meta none --output-path raft_lite");
 
@@ -60,12 +60,13 @@ class EveryOperationTest {
                 .containsExactlyElementsOf(statuses().toList());
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("clients")
-    void a_generated_go_client_reads_every_response() throws Exception {
+    void a_generated_go_client_reads_every_response(ClientSources sources) throws Exception {
         require("openapi-generator-cli", "install it: pip install openapi-generator-cli");
         require("go", "install Go 1.23 or later");
-        prepare("operations.go");
+        prepare(sources, "operations.go");
         Files.writeString(directory.resolve("go.mod"), "module example.com/raft\n\ngo 1.23\n");
 
         run("openapi-generator-cli generate -i openapi.json -g go -o lite -p withGoMod=false"
@@ -80,20 +81,21 @@ class EveryOperationTest {
         return JsonParser.parseString(Files.readString(file));
     }
 
-    private static Stream<JsonObject> steps() throws IOException {
-        return read(WALKS.resolve("operations.json")).getAsJsonArray().asList().stream()
+    private static Stream<JsonObject> steps(Path folder) throws IOException {
+        return read(folder.resolve("operations.json")).getAsJsonArray().asList().stream()
                 .map(JsonElement::getAsJsonObject);
     }
 
-    private static Stream<String> statuses() throws IOException {
-        return steps().map(step -> step.get("call").getAsString() + " "
-                + (step.has("status") ? step.get("status").getAsInt() : 200));
+    private Stream<String> statuses() throws IOException {
+        return steps(directory)
+                .map(step -> step.get("call").getAsString() + " "
+                        + (step.has("status") ? step.get("status").getAsInt() : 200));
     }
 
-    private void prepare(String program) throws IOException {
-        for (Path file : List.of(DOCUMENT, WALKS.resolve("operations.json"), WALKS.resolve(program))) {
-            Files.copy(file, directory.resolve(file.getFileName()));
-        }
+    private void prepare(ClientSources sources, String program) throws IOException, InterruptedException {
+        sources.copyDocument(directory);
+        sources.copySample("operations.json", directory);
+        sources.copySample(program, directory);
         Files.writeString(directory.resolve("command"), "8 bytes!");
     }
 

@@ -14,12 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Uses a node with other people's tools: clients that are generated from {@code openapi.json}, and OpenSSL. */
 @Tag("clients")
 @ExtendWith(SkipReason.class)
 class OtherClientsTest {
-    private static final Path WALKS = Jars.root().resolve("raft-tests/src/test/resources/clients");
     private static final String NPM = "install it: npm install --global openapi-typescript openapi-fetch typescript@5";
     private static final String SEEN = """
             get say "hi"
@@ -52,19 +53,24 @@ class OtherClientsTest {
         }
     }
 
-    /** Starts the node, saves the document that it serves, and returns its address. */
-    private String start(RealCluster cluster) throws IOException, InterruptedException {
+    /** Starts the node, saves the document that it serves or that of the release, and returns its address. */
+    private String start(RealCluster cluster, ClientSources sources) throws IOException, InterruptedException {
         cluster.startSettled();
-        cluster.download(cluster.awaitLeader(), "/openapi.json", directory.resolve("openapi.json"));
+        if (sources == ClientSources.RELEASED) {
+            sources.copyDocument(directory);
+        } else {
+            cluster.download(cluster.awaitLeader(), "/openapi.json", directory.resolve("openapi.json"));
+        }
         return cluster.url("A");
     }
 
-    @Test
-    void a_generated_python_client_puts_gets_transacts_watches_and_locks() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void a_generated_python_client_puts_gets_transacts_watches_and_locks(ClientSources sources) throws Exception {
         require("openapi-python-client", "install it: pip install openapi-python-client");
-        Files.copy(WALKS.resolve("walk.py"), directory.resolve("walk.py"));
+        sources.copySample("walk.py", directory);
         try (RealCluster cluster = new RealCluster(directory, 1)) {
-            String url = start(cluster);
+            String url = start(cluster, sources);
 
             run("openapi-python-client generate --path openapi.json --meta none --output-path raft_lite");
 
@@ -72,8 +78,9 @@ class OtherClientsTest {
         }
     }
 
-    @Test
-    void a_generated_typescript_client_puts_gets_transacts_watches_and_locks() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void a_generated_typescript_client_puts_gets_transacts_watches_and_locks(ClientSources sources) throws Exception {
         require("openapi-typescript", NPM);
         require("tsc", NPM);
         // The program is node_modules/openapi-typescript/bin/cli.js, wherever npm has installed it.
@@ -83,9 +90,9 @@ class OtherClientsTest {
                 .normalize();
         assumeTrue(Files.exists(modules.resolve("openapi-fetch")), "skipped: there is no openapi-fetch; " + NPM);
         Files.createSymbolicLink(directory.resolve("node_modules"), modules);
-        Files.copy(WALKS.resolve("walk.mts"), directory.resolve("walk.mts"));
+        sources.copySample("walk.mts", directory);
         try (RealCluster cluster = new RealCluster(directory, 1)) {
-            String url = start(cluster);
+            String url = start(cluster, sources);
 
             run("openapi-typescript openapi.json --output raft-lite.d.ts");
             run("tsc --strict --module nodenext --target es2022 walk.mts");
