@@ -36,7 +36,7 @@ final class ForeignOptions {
                         "take a lock by POST /api/v1/locks/NAME?lease=, and release it by DELETE /api/v1/locks/NAME/TOKEN");
             case "recurse", "recursive", "range_end", "rangeEnd" -> onlyIf(isDelete, byPrefix);
             case "prefix" ->
-                isKey ? Optional.of(byPrefix) : onlyIf(isRestore || endsLeases, "it always concerns all keys");
+                isDelete ? Optional.of(byPrefix) : onlyIf(isRestore || endsLeases, "it always concerns all keys");
             case "dir" -> onlyIf(isKey, "there are no directories; a key may contain slashes");
             case "refresh", "ignore_value", "ignoreValue", "ignore_lease", "ignoreLease" ->
                 onlyIf(
@@ -56,9 +56,10 @@ final class ForeignOptions {
     private static boolean isDefault(String name, String value) {
         return switch (name) {
             case "recursive", "dir", "refresh", "ignore_value", "ignoreValue", "ignore_lease", "ignoreLease" ->
-                value.equalsIgnoreCase("false");
+                value.equalsIgnoreCase("false") || value.equals("0");
             case "flags" -> value.equals("0");
-            case "dc", "ns", "partition" -> value.isEmpty();
+            case "dc" -> value.isEmpty();
+            case "ns", "partition" -> value.isEmpty() || value.equals("default");
             default -> false;
         };
     }

@@ -73,6 +73,7 @@ class ApiRequestsTest {
     @ParameterizedTest
     @CsvSource({
         "PUT,kv/slot?_dc=17",
+        "PUT,kv/slot?prefix=a&dir=0&ns=default",
         "PUT,kv/slot?DC=east&Value=1&c_a_s=0&Prefix=a",
         "PUT,kv/slot?recurse&prev_kv=true",
         "PUT,kv/slot?flags=0&dir=false&refresh=false&dc=",
