@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,20 +22,11 @@ import java.util.TreeSet;
 final class OpenApiComparison {
     private static final String OPT_IN = "x-opt-in";
 
-    /** Texts and limits, which change no generated type. */
-    private static final Set<String> IGNORED = Set.of(
-            "description",
-            "summary",
-            "example",
-            "examples",
-            "pattern",
-            "minimum",
-            "maximum",
-            "minLength",
-            "maxLength",
-            "minItems",
-            "maxItems",
-            OPT_IN);
+    /** Texts, which change no generated type. */
+    private static final Set<String> IGNORED = Set.of("description", "summary", "example", "examples", OPT_IN);
+
+    private static final Set<String> LIMITS =
+            Set.of("pattern", "minimum", "maximum", "minLength", "maxLength", "minItems", "maxItems");
 
     private static final Set<String> SETS = Set.of("type", "enum", "required");
 
@@ -50,6 +42,7 @@ final class OpenApiComparison {
     private final Set<String> breaks = new TreeSet<>();
     private final Set<String> visited = new HashSet<>();
     private final Set<String> newInRequests = new HashSet<>();
+    private final Set<String> oldInRequests = new HashSet<>();
     private final List<Addition> newInResponses = new ArrayList<>();
 
     private OpenApiComparison(JsonObject released, JsonObject today) {
@@ -61,6 +54,13 @@ final class OpenApiComparison {
         OpenApiComparison comparison = new OpenApiComparison(released, today);
         comparison.newInRequests.addAll(without(operations(today), operations(released)));
         comparison.compare("paths", released.get("paths"), today.get("paths"), Direction.REQUEST);
+        comparison.compare(
+                "security",
+                object(object(released, "components"), "securitySchemes"),
+                object(object(today, "components"), "securitySchemes"),
+                Direction.REQUEST);
+        // Released clients may send such a name already, at another operation.
+        comparison.newInRequests.removeAll(comparison.oldInRequests);
         comparison.newInResponses.stream()
                 .filter(addition -> !comparison.newInRequests.contains(addition.optIn))
                 .forEach(addition -> comparison.breaks.add(addition.description));
@@ -108,7 +108,12 @@ final class OpenApiComparison {
         }
         for (String key : without(now.keySet(), before.keySet())) {
             boolean isRequiredBody = key.equals("requestBody") && isRequired(object(now, key));
+            boolean isSuccess = where.endsWith("/responses") && key.startsWith("2");
+            boolean addsMapInGo = key.equals("additionalProperties") && isComparableInGo(before);
             if (isRequiredBody
+                    || isSuccess
+                    || addsMapInGo
+                    || (direction == Direction.REQUEST && LIMITS.contains(key))
                     || Set.of("$ref", "allOf", "anyOf", "oneOf", "format", "enum")
                             .contains(key)) {
                 breaks.add(where + " gains " + key);
@@ -124,6 +129,17 @@ final class OpenApiComparison {
                     resolve(today, now),
                     direction);
         }
+    }
+
+    /** Go compares no struct with a slice or a map. An optional object is a pointer, which it does compare. */
+    private boolean isComparableInGo(JsonObject schema) {
+        return object(schema, "properties").entrySet().stream().allMatch(field -> {
+            JsonObject type = resolve(released, field.getValue().getAsJsonObject());
+            if (type.has("properties")) {
+                return !texts(schema, "required").contains(field.getKey()) || isComparableInGo(type);
+            }
+            return Collections.disjoint(texts(type, "type"), Set.of("array", "object"));
+        });
     }
 
     private void compareMember(
@@ -151,6 +167,7 @@ final class OpenApiComparison {
     }
 
     private void compareParameters(String where, JsonObject before, JsonObject now) {
+        oldInRequests.addAll(before.keySet());
         before.entrySet().forEach(parameter -> compareMember(where, parameter, now, Direction.REQUEST));
         for (String name : without(now.keySet(), before.keySet())) {
             newInRequests.add(name);
@@ -163,6 +180,9 @@ final class OpenApiComparison {
     private void compareFields(String where, JsonObject before, JsonObject now, Direction direction) {
         JsonObject old = object(before, "properties");
         JsonObject current = object(now, "properties");
+        if (direction == Direction.REQUEST) {
+            oldInRequests.addAll(old.keySet());
+        }
         old.entrySet().forEach(field -> compareMember(where, field, current, direction));
         without(current.keySet(), old.keySet()).forEach(name -> noteAddition(where, name, now, direction));
     }

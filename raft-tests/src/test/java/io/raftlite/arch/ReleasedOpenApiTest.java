@@ -22,7 +22,7 @@ class ReleasedOpenApiTest {
             {paths: {keys: {post: {operationId: put, parameters: [{name: ttl, in: query}],
                 requestBody: {schema: {properties: {mode: {enum: [fast]}}}},
                 responses: {200: {schema: {$ref: "#/components/schemas/Key"}}}}}},
-             components: {schemas: {Key: {required: [state], properties: {state: {enum: [live]}, description: {type: string}}}}}}
+             components: {securitySchemes: {token: {}}, schemas: {Key: {required: [state], properties: {state: {enum: [live]}, description: {type: string}}}}}}
             """;
 
     @Test
@@ -47,6 +47,10 @@ class ReleasedOpenApiTest {
             query}         | query, required: true}                   | ttl gains required true
             query}         | query}, {name: all, required: true}      | post gains required all
             [fast]         | [slow]                                   | mode loses enum fast
+            [fast]         | [fast], maxLength: 1                     | mode gains maxLength
+            200:           | 202: {}, 200:                            | responses gains 202
+            token          | password                                 | security loses token
+            required:      | additionalProperties: true, required:    | Key gains additionalProperties
             200            | 201                                      | responses loses 200
             Key            | Entry                                    | $ref has changed
             description    | text                                     | Key loses description
@@ -73,6 +77,14 @@ class ReleasedOpenApiTest {
 
         assertThat(breaks(SAMPLE, grown)).hasSize(2);
         assertThat(breaks(SAMPLE, grown.replace(before, now))).isEmpty();
+    }
+
+    @Test
+    void a_name_that_released_clients_send_opts_in_to_nothing() {
+        String grown =
+                SAMPLE.replace("[live]", "[live, gone], x-opt-in: {gone: ttl}").replace("mode:", "ttl: {}, mode:");
+
+        assertThat(breaks(SAMPLE, grown)).containsExactly("schemas/Key/state gains gone");
     }
 
     private static Set<String> breaks(String released, String today) {

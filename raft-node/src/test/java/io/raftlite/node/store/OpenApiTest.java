@@ -266,7 +266,7 @@ class OpenApiTest {
 
     /**
      * OpenAPI Generator for Go refuses unknown fields by default. {@code additionalProperties} changes that, except beside {@code allOf}. But
-     * it adds a map to the struct, which programs then cannot compare. So structs of plain values turn the strict decoder off instead.
+     * it adds a map to the struct, which programs then cannot compare. So structs that are comparable turn the strict decoder off instead.
      */
     @Test
     void every_object_in_a_response_admits_unknown_fields() throws IOException {
