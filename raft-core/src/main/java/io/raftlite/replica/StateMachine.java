@@ -121,8 +121,6 @@ public interface StateMachine {
      * Returns what a command has in common with all its repeats; by default, that is the whole command. One with a
      * known idempotency key and something else here is refused, instead of getting the result of the first one. Nothing
      * is compared if this is empty.
-     *
-     * <p>Return an unknown command unchanged: a node records the idempotency key of a restore with a command of its own.
      */
     default ByteBuffer identity(ByteBuffer command) {
         return repeatsExactly() ? command : ByteBuffer.allocate(0);

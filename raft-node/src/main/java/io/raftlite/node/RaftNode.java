@@ -9,6 +9,7 @@ import io.raftlite.RaftException;
 import io.raftlite.Status;
 import io.raftlite.http.Security;
 import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.api.StateWaiters;
@@ -36,6 +37,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
@@ -406,6 +408,12 @@ public final class RaftNode implements ServedNode, AutoCloseable {
     @Deprecated
     public long restoreAny(Path backup) throws IOException {
         return group.restoreAny(backup);
+    }
+
+    @Override
+    @Deprecated
+    public OptionalLong restoreOnce(Path backup, RepeatedRestore key) throws IOException {
+        return group.restoreOnce(backup, key);
     }
 
     @Override

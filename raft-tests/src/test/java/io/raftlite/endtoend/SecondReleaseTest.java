@@ -10,6 +10,8 @@ import io.raftlite.ports.FreePorts;
 import io.raftlite.typed.Codec;
 import java.io.File;
 import java.net.URI;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +93,34 @@ class SecondReleaseTest {
             member.type("show");
             assertThat(member.awaitLine("the stays", line -> line.startsWith("[Stay")))
                     .isEqualTo(migratedStays());
+        }
+    }
+
+    @Test
+    void a_restore_takes_an_idempotency_key_once_no_member_of_release_1_6_could_halt_at_it() throws Exception {
+        Path earlier = EarlierVersion.build(ReleaseCommit.RELEASE_1_6).nodeJar();
+        List<Integer> ports = FreePorts.find(3);
+        JavaPrograms.compileExample("second-release", ports, directory);
+        start("A", "1", Jars.nodeJar());
+        start("B", "1", Jars.nodeJar());
+        start("C", "1", earlier);
+        for (RunningProcess member : members.values()) {
+            member.awaitLine("ready", "ready"::equals);
+        }
+        try (RealCluster cluster = new RealCluster(directory, ports)) {
+            BodyPublisher backup =
+                    BodyPublishers.ofFile(cluster.download("A", "/api/v1/backup", directory.resolve("backup")));
+
+            assertThat(cluster.post("A", "/api/v1/restore?force", backup, "monday")
+                            .body())
+                    .contains("C runs release 1.6");
+            members.get("C").terminate();
+            start("C", "1", Jars.nodeJar());
+            members.get("C").awaitLine("ready", "ready"::equals);
+
+            assertThat(cluster.post("A", "/api/v1/restore?force", backup, "monday")
+                            .statusCode())
+                    .isEqualTo(200);
         }
     }
 

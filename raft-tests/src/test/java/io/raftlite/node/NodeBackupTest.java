@@ -18,6 +18,7 @@ import io.raftlite.ports.FreePorts;
 import io.raftlite.protocol.BackupFormat;
 import io.raftlite.replica.Consistency;
 import io.raftlite.replica.Origin;
+import io.raftlite.replica.StateMachine;
 import io.raftlite.typed.TypedMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -272,13 +273,36 @@ class NodeBackupTest {
         Map<String, URI> members = members(1);
         start(members, "A", config -> RaftNode.start(config, new StrictCount()));
         Path file = directory.resolve("backup");
-        long index = leader().backup(file);
+        leader().backup(file);
 
-        HttpResponse<String> refusal = restore(members.get("A"), file, "monday");
+        assertThat(restore(members.get("A"), file, "monday").statusCode()).isEqualTo(200);
+        assertThat(restore(members.get("A"), file, "monday").statusCode()).isEqualTo(409);
+    }
 
-        assertThat(refusal.statusCode()).isEqualTo(400);
-        assertThat(refusal.body()).contains("the method identity");
-        assertThat(leader().restore(file)).isGreaterThan(index);
+    @Test
+    void the_key_of_a_restore_outlasts_a_refusal_and_the_jump_to_the_time_of_its_backup() throws Exception {
+        Path unreadable = backupOfOldCluster("notes", new Notes());
+        Path file = backupOfOldCluster("count", new Count());
+        Map<String, URI> members = members(1);
+        start(members, "A", config -> RaftNode.start(config, new Count()));
+        leader();
+
+        assertThat(restore(members.get("A"), unreadable, "monday").body()).contains("bad-backup");
+        assertThat(restore(members.get("A"), file, "monday").statusCode()).isEqualTo(200);
+        assertThat(restore(members.get("A"), file, "monday").body()).contains("\"code\":\"restored\"");
+    }
+
+    private Path backupOfOldCluster(String name, StateMachine machine) throws Exception {
+        Path file = directory.resolve(name + ".raft");
+        NodeConfig config = NodeConfig.builder("raft", "A", members(1))
+                .data(directory.resolve(name))
+                .build();
+        try (RaftNode old = RaftNode.start(config, machine)) {
+            old.ready().join();
+            old.served().calls().jump(1_000, Duration.ofDays(1).toMillis()).join();
+            old.backup(file);
+        }
+        return file;
     }
 
     private static final class StrictCount extends Count {

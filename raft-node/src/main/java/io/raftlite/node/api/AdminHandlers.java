@@ -27,13 +27,12 @@ import io.raftlite.protocol.UpgradeResponse;
 import io.raftlite.protocol.VersionInfo;
 import io.raftlite.replica.Applied;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 
 /** The operators' routes: members, leadership, snapshots, backups. */
@@ -279,32 +278,18 @@ public final class AdminHandlers {
                                 + "; confirm with force=true",
                         members));
             }
-            if (isRepeated(request, file)) {
-                return completedFuture(RepeatedRestore.response(members));
-            }
-            long index = node.restoreAny(file);
-            return completedFuture(ApiResponse.json(json -> json.name("index").value(index)));
+            OptionalLong index = request.idempotencyKey().isEmpty()
+                    ? OptionalLong.of(node.restoreAny(file))
+                    : node.restoreOnce(file, new RepeatedRestore(request, node.calls()));
+            return completedFuture(
+                    index.isEmpty()
+                            ? RepeatedRestore.response(members)
+                            : ApiResponse.json(json -> json.name("index").value(index.getAsLong())));
         } catch (IOException failure) {
             Problem problem = failure.getCause() instanceof RaftException ? Problem.OVERLOADED : Problem.BAD_BACKUP;
             return completedFuture(problem.response(String.valueOf(failure.getMessage()), members));
-        } catch (CompletionException | RaftException failure) {
-            return completedFuture(Problem.response(Calls.reason(failure), members));
+        } catch (RaftException failure) {
+            return completedFuture(Problem.response(failure, members));
         }
-    }
-
-    private boolean isRepeated(ApiRequest request, Path backup) throws IOException {
-        if (request.idempotencyKey().isEmpty()) {
-            return false;
-        }
-        // This verifies the file: a damaged upload must not use up the key.
-        var unused = node.whoseBackup(backup);
-        ByteBuffer noOp = node.calls().read(RepeatedRestore.NO_OP_QUERY).join().result();
-        if (!noOp.hasRemaining()) {
-            throw new IllegalArgumentException(
-                    "the restore does not take Idempotency-Key, because the method identity of this state"
-                            + " machine throws for a command that it does not know; nothing was done."
-                            + " Let it return such a command unchanged, or omit the header");
-        }
-        return RepeatedRestore.isRepeated(request, node.calls(), noOp);
     }
 }

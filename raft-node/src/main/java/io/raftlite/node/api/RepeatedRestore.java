@@ -6,7 +6,6 @@ import io.raftlite.node.http.ApiResponse;
 import io.raftlite.node.http.Problem;
 import io.raftlite.replica.Origin;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -15,20 +14,14 @@ import java.util.concurrent.CompletionException;
  * <p>A restore takes many commands, and its repetition would erase the writes since. So the key goes with a command that changes
  * nothing, and only the request that applies it may continue.
  */
-public final class RepeatedRestore {
-    /** A query that the node executes itself. Its result is such a command for any state machine, or empty if the machine would halt at it. */
-    public static final ByteBuffer NO_OP_QUERY =
-            StandardCharsets.US_ASCII.encode("\u0000raft-lite:restore-no-op").asReadOnlyBuffer();
-
-    private RepeatedRestore() {}
-
+public record RepeatedRestore(ApiRequest request, Calls calls) {
     /**
      * Uses up the key of a request, if it has one, and returns whether an earlier request had it. Blocks.
      *
      * @param noOp a command that changes nothing
      * @throws io.raftlite.RaftException if that command fails
      */
-    public static boolean isRepeated(ApiRequest request, Calls calls, ByteBuffer noOp) {
+    public boolean isRepeated(ByteBuffer noOp) {
         if (!(request.origin() instanceof Origin.Keyed key)) {
             return false;
         }

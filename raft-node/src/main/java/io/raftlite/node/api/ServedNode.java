@@ -16,6 +16,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -117,6 +118,9 @@ public interface ServedNode {
      *     io.raftlite.RaftException} as its cause, if the restore failed. Nothing has changed in any case
      */
     long restoreAny(Path backup) throws IOException;
+
+    /** Like {@link #restoreAny}, for a request with an idempotency key; empty if an earlier request had that key. */
+    OptionalLong restoreOnce(Path backup, RepeatedRestore key) throws IOException;
 
     /**
      * Returns a sentence that says to which cluster a backup belongs. Blocks.

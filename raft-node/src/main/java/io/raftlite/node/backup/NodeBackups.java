@@ -4,6 +4,7 @@ import io.raftlite.Member;
 import io.raftlite.NodeId;
 import io.raftlite.RaftException;
 import io.raftlite.Status;
+import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.backup.RestorableMachine.Completion;
 import io.raftlite.node.calls.Calls;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -249,11 +251,31 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         if (application instanceof SelfRestoringMachine own) {
             return own.restore(file);
         }
+        return sendFile(file, prepare(file, askOthers()));
+    }
+
+    /** See {@link ServedNode#restoreOnce}. */
+    public OptionalLong restoreOnce(Path file, RepeatedRestore key) throws IOException {
+        Backup.verify(file);
+        Map<NodeId, PeerReport> others = askOthers();
+        others.forEach((id, report) -> {
+            // That release asks its machine for the identity of the key's command, and halts if the machine throws.
+            if (report.isRelease16()) {
+                throw new IllegalArgumentException("the restore does not take Idempotency-Key while the member "
+                        + node.name(id) + " runs release 1.6; nothing was done. Upgrade it, or omit the header");
+            }
+        });
+        ByteBuffer begin = prepare(file, others);
+        // The key comes last: the jump of the log time would expire it, and a refusal must not use it up.
+        return key.isRepeated(RestoreProtocol.noOp()) ? OptionalLong.empty() : OptionalLong.of(sendFile(file, begin));
+    }
+
+    /** Checks a backup, lets version and log continue above it, and returns the first command. It is harmless to repeat this. */
+    private ByteBuffer prepare(Path file, Map<NodeId, PeerReport> others) throws IOException {
         boolean hasFiles = requireCompatible(file);
         BackupHeader header = BackupFormat.header(file);
         long maxBytes = Files.size(file);
         long stateBytes = database.isPresent() ? 0 : stateBytes();
-        Map<NodeId, PeerReport> others = askOthers();
         others.forEach((id, report) -> {
             if (hasFiles && report.hasResponded() && !report.status().database()) {
                 throw RestoreCapacity.refusal("the backup has the files of a database, and the member " + node.name(id)
@@ -270,9 +292,13 @@ public final class NodeBackups implements Backups.Source, RestoreSubmitter {
         long exactBytes = BackupFormat.contentBytes(file);
         int risenTo = raiseVersionFor(header);
         continueAbove(header, header.resumeTimeMillis(Instant.now()), others);
+        return RestoreProtocol.begin(exactBytes, risenTo);
+    }
+
+    private long sendFile(Path file, ByteBuffer begin) throws IOException {
         try (InputStream content = BackupFormat.content(file)) {
             return new RestoreSender(this, this::awaitCompletion)
-                    .restore(content, RestoreProtocol.begin(exactBytes, risenTo), ownIndex(header), List.of());
+                    .restore(content, begin, ownIndex(BackupFormat.header(file)), List.of());
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftlite.node.backup;
 
-import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.replica.ApplyContext;
@@ -125,9 +124,7 @@ public final class NodeStateMachine implements StateMachine {
 
     /** Returns whether a query is one that the node executes itself. Thread-safe. */
     public boolean isInternal(ByteBuffer query) {
-        return query.equals(BARRIER)
-                || query.equals(RepeatedRestore.NO_OP_QUERY)
-                || (!tasks.isEmpty() && tasks.containsKey(query));
+        return query.equals(BARRIER) || (!tasks.isEmpty() && tasks.containsKey(query));
     }
 
     /** Returns whether a command is a step of a restore, which the application does not see. */
@@ -191,9 +188,6 @@ public final class NodeStateMachine implements StateMachine {
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
         if (query.equals(BARRIER)) {
             return ByteBuffer.allocate(0);
-        }
-        if (query.equals(RepeatedRestore.NO_OP_QUERY)) {
-            return machine.identifiesNoOp() ? RestoreProtocol.noOp() : ByteBuffer.allocate(0);
         }
         QueryTask pending = tasks.isEmpty() ? null : tasks.get(query);
         if (pending == null) {

@@ -201,27 +201,10 @@ public final class RestorableMachine implements StateMachine {
         return machine.identity(command);
     }
 
+    /** The key of a restore comes with a command that the machine does not know. */
     @Override
     public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
-        return machine.identity(entry, command);
-    }
-
-    /**
-     * Returns whether {@link RestoreProtocol#noOp} may have an idempotency key. Each member asks its machine for the identity of such a
-     * command, and halts if that throws. Release 1.6 does so too, and identities are replicated, so this class cannot supply another one.
-     * Called on the applier's thread.
-     */
-    boolean identifiesNoOp() {
-        try {
-            for (int version = versions.existing(); version <= applied.version(); version++) {
-                Objects.requireNonNull(
-                        machine.identity(at(version), RestoreProtocol.noOp().asReadOnlyBuffer()));
-            }
-            return true;
-        } catch (RuntimeException unknownCommand) {
-            logger.debug("{} [STATE] the state machine has no identity for a restore", node, unknownCommand);
-            return false;
-        }
+        return RestoreProtocol.isReserved(command) ? command : machine.identity(entry, command);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.raftlite.node.NodeConfig;
 import io.raftlite.node.NodeException;
 import io.raftlite.node.RaftNode;
 import io.raftlite.node.api.NodeReport;
+import io.raftlite.node.api.RepeatedRestore;
 import io.raftlite.node.api.ResourceUsage;
 import io.raftlite.node.api.ServedNode;
 import io.raftlite.node.api.StateWaiters;
@@ -64,6 +65,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -378,6 +380,11 @@ public final class RunningGroup implements ServedNode, AutoCloseable {
     @Override
     public long restoreAny(Path backup) throws IOException {
         return new Backups(backups).restoreAny(backup);
+    }
+
+    @Override
+    public OptionalLong restoreOnce(Path backup, RepeatedRestore key) throws IOException {
+        return backups.restoreOnce(backup, key);
     }
 
     @Override

@@ -41,6 +41,11 @@ public record PeerReport(String member, boolean hasResponded, StatusResponse sta
         return hasResponded && !status.forwards();
     }
 
+    /** Returns whether it responds, and runs release 1.6, the only earlier one that may share a cluster with this one. */
+    public boolean isRelease16() {
+        return hasResponded && status.version().startsWith("1.6.");
+    }
+
     /**
      * Returns the disk space that it can give to new work; {@link Long#MAX_VALUE} if unknown. Releases before 1.3 report only
      * their free space.

@@ -93,7 +93,7 @@ final class RestoreHandlers {
                 return Problem.NOT_EMPTY.response(
                         "the store of this cluster is not empty, and " + whose + "; nothing was done", members);
             }
-            if (RepeatedRestore.isRepeated(request, node.calls(), StoreReplacement.announcement())) {
+            if (new RepeatedRestore(request, node.calls()).isRepeated(StoreReplacement.announcement())) {
                 return RepeatedRestore.response(members);
             }
             logger.info("{} [STATE] restores a backup of cluster {}", own.name(), header.originForLog());
