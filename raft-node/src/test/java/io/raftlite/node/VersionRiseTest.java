@@ -11,14 +11,17 @@ import io.raftlite.client.RaftClient;
 import io.raftlite.client.RaftClientException;
 import io.raftlite.node.backup.Backup;
 import io.raftlite.ports.LocalNodes;
+import io.raftlite.protocol.VersionsResponse;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.typed.Codec;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -239,5 +243,48 @@ class VersionRiseTest {
         assertThatThrownBy(() -> done(hosts.get("C").move("east", "A", "C", LIMIT)))
                 .hasMessageContaining("the group has version 2, but C runs a release without versions");
         assertThat(done(upgraded.move("east", "A", "B", LIMIT))).isTrue();
+    }
+
+    @Test
+    void node_reports_the_versions_of_other_groups_while_the_factory_of_one_fails() throws Exception {
+        AtomicBoolean fails = new AtomicBoolean(true);
+        hosts.reserve("A", "B");
+        for (String id : hosts.addresses().keySet()) {
+            NodeConfig config = NodeConfig.builder("hotel", id, hosts.addresses())
+                    .inMemory()
+                    .retryTimeout(LIMIT)
+                    .build();
+            hosts.put(
+                    id,
+                    RaftGroups.builder(config)
+                            .kind("rooms", name -> {
+                                if (id.equals("B") && name.equals("east") && fails.get()) {
+                                    throw new IllegalStateException("the database is down");
+                                }
+                                return new Program(SECOND);
+                            })
+                            .start());
+        }
+        createOn("A", "east");
+        createOn("B", "west");
+
+        assertThat(versionsAt("B", "east,west")).contains("west").doesNotContain("east");
+
+        fails.set(false);
+
+        assertThat(versionsAt("B", "east,west")).contains("east", "west");
+    }
+
+    /** Repeats the request, because a read of the catalog may time out on a busy machine. */
+    private void createOn(String id, String group) {
+        RaftGroups host = hosts.get(id);
+        await().atMost(LIMIT).ignoreExceptions().until(() -> done(host.create(group, "rooms", Set.of(id), LIMIT)));
+    }
+
+    private String versionsAt(String id, String groups) throws IOException {
+        URI uri = hosts.addresses().get(id).resolve(VersionsResponse.PATH + groups);
+        try (InputStream body = uri.toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }
