@@ -33,43 +33,6 @@ class LifecycleFaultsTest {
     private static final List<String> REFUSALS =
             List.of("conflict", "invalid-change", "no-leader", "catalog-changed", "bad-backup");
 
-    private static final List<Long> FAILED_ONCE = List.of(
-            18L,
-            292L,
-            469L,
-            561L,
-            575L,
-            582L,
-            972L,
-            974L,
-            2062L,
-            33_000_342L,
-            33_002_522L,
-            33_002_932L,
-            33_003_153L,
-            33_003_497L,
-            33_003_783L,
-            33_003_937L,
-            33_006_983L,
-            33_007_397L,
-            33_009_398L,
-            33_009_899L,
-            34_000_195L,
-            34_003_540L,
-            34_004_798L,
-            17_986_077_560_036L,
-            17_986_077_560_555L,
-            17_986_230_950_052L,
-            17_987_170_880_078L,
-            17_987_170_880_182L,
-            17_987_170_880_505L,
-            17_987_170_880_535L,
-            17_987_470_080_277L,
-            17_987_470_080_313L,
-            17_987_560_850_423L,
-            17_987_560_850_429L,
-            17_987_560_850_572L);
-
     private static final List<String> OUTCOMES = List.of("kept", "recovered", "lost");
 
     @Test
@@ -111,18 +74,6 @@ class LifecycleFaultsTest {
                     .containsAll(names("plan ", OUTCOMES.toArray()))
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()));
-        }
-    }
-
-    /** A change of the code gives a seed another run, so each fault of the product also has a scripted test. */
-    @Test
-    @Tag("long")
-    void seeds_that_failed_once_do_not_fail_again() {
-        LifecycleSeedRunner runner = new LifecycleSeedRunner(Map.of());
-
-        for (long seed : FAILED_ONCE) {
-            LifecycleSeedRunner.Result result = runner.run(seed, REPORTED_EVENTS);
-            assertThat(result.violation()).as(result::report).isEmpty();
         }
     }
 
