@@ -37,4 +37,12 @@ record DisasterSettings(
                 random.happens(0.4),
                 random.happens(hasRecovery ? 0.4 : 0.08));
     }
+
+    /** Returns the settings of an everyday run, which may make backups, and never needs one. */
+    static DisasterSettings onlyBackups(long seed) {
+        DisasterSettings all = of(seed);
+        List<Operation> operations = all.operations.isEmpty() ? List.of() : List.of(Operation.BACKUP);
+        return new DisasterSettings(
+                operations, all.operationPauseNanos, all.identified, Optional.empty(), 0, false, false);
+    }
 }

@@ -339,6 +339,11 @@ final class LifecycleChecker {
     /** Records that the operator wipes a copy. */
     void wiped(GroupCopy copy) {
         GroupHistory group = copy.group;
+        if (run.settings().isEveryday()) {
+            // Only a removed node gives up its disk, which must weaken no check.
+            copy.state = GroupCopy.State.WIPED;
+            return;
+        }
         if (group.isUnrecorded(copy) && !group.isDeleted) {
             run.note(() -> copy + " is lost before a majority of the others has recorded it");
             run.count(LifecycleSituation.FOUNDER_WIPED_BEFORE_IT_WAS_RECORDED, true);

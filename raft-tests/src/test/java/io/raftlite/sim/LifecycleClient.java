@@ -8,6 +8,7 @@ import io.raftlite.NodeId;
 import io.raftlite.client.http.ClientRequest;
 import io.raftlite.client.http.RequestContent;
 import io.raftlite.client.text.Endpoint;
+import io.raftlite.node.catalog.Catalog;
 import io.raftlite.node.catalog.CatalogRoutes;
 import io.raftlite.protocol.OverviewResponse;
 import io.raftlite.protocol.RecordJson;
@@ -262,6 +263,11 @@ final class LifecycleClient {
     }
 
     private void send(Request request, NodeId node, CompletableFuture<SimHttp.Reply> result) {
+        if (run.settings().isEveryday() && run.hasFaults() && givesUpVoter(request)) {
+            run.note(() -> "the operator does not give up a voter: " + request.body);
+            result.complete(SimHttp.Reply.REFUSED);
+            return;
+        }
         CatalogChecker checker = run.checker().catalogs();
         CatalogChecker.Attempt[] attempt = new CatalogChecker.Attempt[1];
         String line = request.method + " " + request.path + " " + request.body;
@@ -288,5 +294,25 @@ final class LifecycleClient {
             }
             result.complete(reply);
         });
+    }
+
+    /**
+     * Returns whether a request removes a node from the catalog that still votes in a run-time group. That declares the node lost: a
+     * delete no longer waits for its copy, which may serve on.
+     */
+    private boolean givesUpVoter(Request request) {
+        if (!request.method.equals("POST") || !request.path.equals("/groups/" + Catalog.NAME + "/api/v1/members")) {
+            return false;
+        }
+        JsonObject json = JsonParser.parseString(request.body).getAsJsonObject();
+        if (!List.of("remove", "replace").contains(json.get("change").getAsString())) {
+            return false;
+        }
+        NodeId node = NodeId.of(json.get("id").getAsString());
+        return run.checker().groups().stream()
+                .filter(group -> group.isRunTime
+                        && (!group.isDeleted || group.copyAt(node).isPresent()))
+                .anyMatch(group ->
+                        group.committedIndex < 0 ? group.founders.contains(node) : group.committed.isVoter(node));
     }
 }

@@ -30,5 +30,13 @@ enum LifecycleExcuse {
     HALT_ON_SHORT_DISK,
     HALT_ON_DAMAGED_DISK,
     HALT_ON_REPLACED_DISK,
-    HALT_OF_LOST_NODE
+    HALT_OF_LOST_NODE;
+
+    /** Returns whether an everyday run accepts this excuse. These only stop a process, or drop a copy that was given up already. */
+    boolean isEveryday() {
+        return switch (this) {
+            case HALT_OF_EARLIER_RELEASE, HALT_ON_FAILED_DISK, HALT_ON_SHORT_DISK, TRASH_ON_FULL_DISK -> true;
+            default -> false;
+        };
+    }
 }

@@ -1,6 +1,7 @@
 package io.raftlite.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,10 +24,11 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
  */
 @Timeout(value = 6, unit = TimeUnit.HOURS)
 class LifecycleFaultsTest {
+    /** The last of these seeds is an everyday run. */
     private static final int SAMPLE = 3;
 
     /** The number of seeds that reach every operation, fault and situation. */
-    private static final int ENOUGH = 360;
+    private static final int ENOUGH = 540;
 
     private static final int REPORTED_EVENTS = 150;
 
@@ -75,6 +77,18 @@ class LifecycleFaultsTest {
                     .containsAll(names("fault ", LifecycleNemesis.Fault.values()))
                     .containsAll(names("refusal ", REFUSALS.toArray()));
         }
+    }
+
+    @Test
+    void an_excuse_for_safety_fails_only_an_everyday_run() {
+        LifecycleRun withDisasters = LifecycleRun.of(2);
+        LifecycleRun everyday = LifecycleRun.of(3);
+
+        assertThat(withDisasters.excuse(LifecycleExcuse.UNRECORDED_FOUNDER, true))
+                .isTrue();
+        assertThat(everyday.excuse(LifecycleExcuse.UNRECORDED_FOUNDER, true)).isFalse();
+        assertThatThrownBy(() -> everyday.eventQueue().step(0))
+                .hasMessageContaining("an everyday run needs an excuse: UNRECORDED_FOUNDER");
     }
 
     @Test

@@ -43,6 +43,10 @@ final class LifecycleOperator {
         boolean needsCatalog() {
             return compareTo(CHANGE_GROUP) <= 0;
         }
+
+        boolean destroysData() {
+            return this == WIPE || this == DAMAGE_FILE || this == REINSTALL_NODE;
+        }
     }
 
     private final LifecycleRun run;
@@ -371,9 +375,14 @@ final class LifecycleOperator {
         if (run.needsAllDisks()) {
             return false;
         }
+        if (run.settings().isEveryday()
+                && liveGroups().stream().anyMatch(group -> group.committed.contains(host.id()))) {
+            return false;
+        }
         return (run.hasFaults() && run.settings().isReckless())
                 || liveGroups().stream()
-                        .filter(group -> group == checker.root() || random.happens(0.7))
+                        .filter(group ->
+                                group == checker.root() || run.settings().isEveryday() || random.happens(0.7))
                         .noneMatch(group -> group.lacksMajority(node ->
                                 !node.equals(host.id()) && !run.host(node).refusesDamage()));
     }

@@ -63,8 +63,16 @@ final class LifecycleRun implements SimWorld {
     private boolean hasFaults = true;
     private boolean hasDisaster;
 
-    LifecycleRun(long seed) {
-        this.settings = LifecycleSettings.of(seed);
+    /**
+     * Returns the run of a seed; every third one is an everyday run. Each kind numbers its runs without gaps, so that the share of
+     * everyday runs takes no run with disasters out of the search.
+     */
+    static LifecycleRun of(long seed) {
+        return seed % 3 == 0 ? new LifecycleRun(-seed / 3, true) : new LifecycleRun(seed - seed / 3, false);
+    }
+
+    private LifecycleRun(long seed, boolean isEveryday) {
+        this.settings = LifecycleSettings.of(seed, isEveryday);
         this.network = new SimNetwork(seed, eventQueue, new Observers());
         this.sockets = new SimSockets(this, new Lots(seed, "sockets"));
         this.operator = new LifecycleOperator(this, new Lots(seed, "operator"));
@@ -93,7 +101,9 @@ final class LifecycleRun implements SimWorld {
         eventQueue.limit(MAX_EVENTS);
         Optional<Throwable> failure = threads.run(() -> {
                     begin();
-                    eventQueue.in(0, this::runDisasters);
+                    if (!settings.isEveryday()) {
+                        eventQueue.in(0, this::runDisasters);
+                    }
                     threads.await(() -> eventQueue.executed() > MAX_FAULT_EVENTS, settings.faultsNanos());
                     endFaults();
                     while (hasDisaster) {
@@ -105,6 +115,7 @@ final class LifecycleRun implements SimWorld {
                 .filter(cause -> !(cause instanceof ClusterSplit));
         counts.put("runs", 1L);
         counts.put("runs with " + settings.bootstrap(), 1L);
+        count(LifecycleSituation.EVERYDAY_RUN, settings.isEveryday());
         counts.put("events", eventQueue.executed());
         counts.put("blocked tasks", threads.blocks());
         counts.put("simulated seconds", eventQueue.now() / SECOND);
@@ -236,7 +247,9 @@ final class LifecycleRun implements SimWorld {
             if (settings.placement().isUsed()) {
                 doctor.balance();
             }
-            repairs.execute(doctor);
+            if (!settings.isEveryday()) {
+                repairs.execute(doctor);
+            }
         }
         // Copies outside of the cluster must have stopped by now.
         if (workload.runningCopies().stream().anyMatch(copy -> copy.group.isDeleted)) {
@@ -285,8 +298,13 @@ final class LifecycleRun implements SimWorld {
         absent.release();
     }
 
-    /** Counts an excuse once in a run if it applies, and returns whether it does. */
+    /** Counts an excuse once in a run if it applies, and returns whether it does. Most excuses fail an everyday run. */
     boolean excuse(LifecycleExcuse excuse, boolean applies) {
+        if (applies && settings.isEveryday() && !excuse.isEveryday()) {
+            // The run fails in an event of its own, because a node would catch the violation.
+            eventQueue.in(0, () -> SafetyChecker.require(false, "an everyday run needs an excuse: " + excuse));
+            return false;
+        }
         if (applies) {
             counts.put("excuse " + excuse + " with " + settings.bootstrap(), 1L);
         }

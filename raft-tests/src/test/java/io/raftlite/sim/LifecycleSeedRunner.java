@@ -45,7 +45,7 @@ public final class LifecycleSeedRunner {
     public static final class EntryPoint implements BiFunction<Long, Integer, Object[]> {
         @Override
         public Object[] apply(Long seed, Integer events) {
-            LifecycleRun run = new LifecycleRun(seed);
+            LifecycleRun run = LifecycleRun.of(seed);
             Optional<Throwable> failure = run.run();
             String violation = failure.map(
                             cause -> cause instanceof SimulationException ? cause.getMessage() : cause.toString())

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * What a seed chooses for a {@link LifecycleRun}. It switches on only some operations and faults, with random weights, so that
  * long chains of a few kinds occur. Groce et al.: Swarm Testing, ISSTA 2012.
  *
+ * @param isEveryday whether no member loses its data, so that the run accepts no excuse for safety
  * @param joiners how many nodes join at the start
  * @param hasStandby whether the node {@link #STANDBY} joins at the start, and is a standby whenever it joins
  * @param isPlain whether each node is a {@code RaftNode} without groups
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param hasLateSenders whether {@link LateSenders} repeat old commands and requests
  */
 record LifecycleSettings(
+        boolean isEveryday,
         int founders,
         Bootstrap bootstrap,
         int joiners,
@@ -75,13 +77,13 @@ record LifecycleSettings(
 
     static final long SECOND = 1_000 * FaultContext.MILLI;
 
-    static LifecycleSettings of(long seed) {
+    static LifecycleSettings of(long seed, boolean isEveryday) {
         Lots random = new Lots(seed, "lifecycle");
         boolean isPlain = random.happens(0.25);
         // Groups need spare nodes to move, which the operations on nodes would take away.
         boolean keepsNodes = !isPlain && random.happens(0.4);
         // A second log needs a majority of empty founders, and the absence of all others.
-        boolean refounds = !keepsNodes && random.happens(isPlain ? 0.6 : 0.15);
+        boolean refounds = !isEveryday && !keepsNodes && random.happens(isPlain ? 0.6 : 0.15);
         int founders = random.oneOf(refounds ? List.of(1, 3, 3, 3) : List.of(1, 1, 1, 3, 3, 3, 5, 5));
         int nodes = keepsNodes ? 5 : Math.max(founders, refounds ? 3 : random.oneOf(List.of(3, 3, 4, 5)));
         boolean hasFixed = !isPlain && random.happens(0.2);
@@ -89,6 +91,7 @@ record LifecycleSettings(
                 random,
                 Stream.of(Operation.values())
                         .filter(operation -> operation.needsCatalog() ? !isPlain : !keepsNodes)
+                        .filter(operation -> !isEveryday || !operation.destroysData())
                         .toList());
         List<Fault> faults = some(random, List.of(Fault.values()));
         if (refounds) {
@@ -99,13 +102,14 @@ record LifecycleSettings(
             favor(faults, Fault.SHIFT, 1);
         }
         return new LifecycleSettings(
+                isEveryday,
                 founders,
                 new Lots(seed, "bootstrap").happens(0.4) ? Bootstrap.ALL : Bootstrap.MAJORITY,
                 nodes - founders,
                 new Lots(seed, "standby").happens(0.2),
                 isPlain,
                 random.oneOf(List.of(List.of("x"), List.of("x"), List.of("x", "y"), List.of("x", "y", "z"))),
-                random.oneOf(List.of("x", "x", "fixed")),
+                isEveryday ? "fixed" : random.oneOf(List.of("x", "x", "fixed")),
                 !hasFixed ? List.of() : random.happens(0.4) ? IDS : IDS.subList(0, (int) random.between(1, 3)),
                 random.happens(0.7) ? 0 : random.between(0, 30 * SECOND),
                 random.happens(0.2),
@@ -120,7 +124,7 @@ record LifecycleSettings(
                 keepsNodes && random.happens(0.7) ? 0.35 : random.oneOf(List.of(0.0, 0.0, 0.1)),
                 random.oneOf(List.of(0.0, 0.05, 0.3)),
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.5)),
-                random.happens(0.2),
+                !isEveryday && random.happens(0.2),
                 random.oneOf(List.of(1L, 3L, 3L, 12L)) * SECOND,
                 // Most events of an idle cluster are the probes of its links, five in each election timeout.
                 Duration.ofSeconds(random.oneOf(List.of(1, 2, 3, 3, 4, 4, 4, 4))),
@@ -139,7 +143,7 @@ record LifecycleSettings(
                 random.oneOf(List.of(0.0, 0.0, 0.0, 0.0, 0.002)),
                 new Lots(seed, "some file switches").happens(0.15),
                 new Lots(seed, "some replayed request").happens(0.25),
-                DisasterSettings.of(seed),
+                isEveryday ? DisasterSettings.onlyBackups(seed) : DisasterSettings.of(seed),
                 PlacementSettings.of(seed, isPlain));
     }
 

@@ -2,6 +2,7 @@ package io.raftlite.sim;
 
 /** What the runs of the lifecycle count, besides each operation, fault and refusal. A long search must reach all of it. */
 enum LifecycleSituation {
+    EVERYDAY_RUN,
     WRITE_DURING_FAULTS,
     READ,
     GROUP_CREATED,
