@@ -11,7 +11,7 @@ final class LifecycleMutants {
 
     /** Seeds that detect the rare faults, from {@code target/mutants.md}. An outdated one only costs time: the search goes on from 1. */
     private static final Map<String, Long> KNOWN_SEEDS = Map.ofEntries(
-            Map.entry("a node moves its copy aside without a bar", 40L),
+            Map.entry("a node moves its copy aside without a bar", 41L),
             Map.entry("a node that must wait for all founders takes a majority", 38L),
             Map.entry("a wiped founder ignores the calls of its members", 14L),
             Map.entry("a wiped sole founder keeps its second cluster", 344L),
