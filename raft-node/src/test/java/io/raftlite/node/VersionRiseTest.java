@@ -246,6 +246,7 @@ class VersionRiseTest {
     }
 
     @Test
+    @Tag("long")
     void node_reports_the_versions_of_other_groups_while_the_factory_of_one_fails() throws Exception {
         AtomicBoolean fails = new AtomicBoolean(true);
         hosts.reserve("A", "B");
@@ -265,20 +266,16 @@ class VersionRiseTest {
                             })
                             .start());
         }
-        createOn("A", "east");
-        createOn("B", "west");
+        assertThat(done(hosts.get("A").create("east", "rooms", Set.of("A"), LIMIT)))
+                .isTrue();
+        assertThat(done(hosts.get("B").create("west", "rooms", Set.of("B"), LIMIT)))
+                .isTrue();
 
         assertThat(versionsAt("B", "east,west")).contains("west").doesNotContain("east");
 
         fails.set(false);
 
         assertThat(versionsAt("B", "east,west")).contains("east", "west");
-    }
-
-    /** Repeats the request, because a read of the catalog may time out on a busy machine. */
-    private void createOn(String id, String group) {
-        RaftGroups host = hosts.get(id);
-        await().atMost(LIMIT).ignoreExceptions().until(() -> done(host.create(group, "rooms", Set.of(id), LIMIT)));
     }
 
     private String versionsAt(String id, String groups) throws IOException {
