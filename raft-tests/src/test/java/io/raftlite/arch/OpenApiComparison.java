@@ -5,7 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -131,15 +130,17 @@ final class OpenApiComparison {
         }
     }
 
-    /** Go compares no struct with a slice or a map. An optional object is a pointer, which it does compare. */
+    /** Returns whether {@code ==} compares the values of a struct. An optional field is a pointer. */
     private boolean isComparableInGo(JsonObject schema) {
-        return object(schema, "properties").entrySet().stream().allMatch(field -> {
-            JsonObject type = resolve(released, field.getValue().getAsJsonObject());
-            if (type.has("properties")) {
-                return !texts(schema, "required").contains(field.getKey()) || isComparableInGo(type);
-            }
-            return Collections.disjoint(texts(type, "type"), Set.of("array", "object"));
-        });
+        JsonObject fields = object(schema, "properties");
+        return !fields.isEmpty()
+                && !schema.has("allOf")
+                && texts(schema, "required").containsAll(fields.keySet())
+                && fields.asMap().values().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .allMatch(field -> field.has("enum")
+                                || (field.get("type") instanceof JsonPrimitive type
+                                        && !Set.of("array", "object").contains(type.getAsString())));
     }
 
     private void compareMember(

@@ -50,7 +50,6 @@ class ReleasedOpenApiTest {
             [fast]         | [fast], maxLength: 1                     | mode gains maxLength
             200:           | 202: {}, 200:                            | responses gains 202
             token          | password                                 | security loses token
-            required:      | additionalProperties: true, required:    | Key gains additionalProperties
             200            | 201                                      | responses loses 200
             Key            | Entry                                    | $ref has changed
             description    | text                                     | Key loses description
@@ -85,6 +84,14 @@ class ReleasedOpenApiTest {
                 SAMPLE.replace("[live]", "[live, gone], x-opt-in: {gone: ttl}").replace("mode:", "ttl: {}, mode:");
 
         assertThat(breaks(SAMPLE, grown)).containsExactly("schemas/Key/state gains gone");
+    }
+
+    @Test
+    void an_object_that_go_compares_by_value_stays_closed() {
+        String plain = SAMPLE.replace("[state]", "[state, description]");
+
+        assertThat(breaks(plain, plain.replace("required:", "additionalProperties: true, required:")))
+                .containsExactly("schemas/Key gains additionalProperties");
     }
 
     private static Set<String> breaks(String released, String today) {

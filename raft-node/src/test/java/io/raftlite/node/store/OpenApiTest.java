@@ -265,27 +265,34 @@ class OpenApiTest {
     }
 
     /**
-     * OpenAPI Generator for Go refuses unknown fields by default. {@code additionalProperties} changes that, except beside {@code allOf}. But
-     * it adds a map to the struct, which programs then cannot compare. So structs that are comparable turn the strict decoder off instead.
+     * OpenAPI Generator for Go refuses unknown fields without {@code additionalProperties}. With it, a struct has a map, and a program that
+     * compares the struct no longer compiles. So objects that have only required plain values need not be open.
      */
     @Test
-    void every_object_in_a_response_admits_unknown_fields() throws IOException {
+    void an_object_in_a_response_admits_unknown_fields_unless_programs_may_compare_it() throws IOException {
         JsonObject whole = wholeDocument();
         List<JsonElement> responses = objectsWith("responses", whole.get("paths"))
                 .flatMap(operation -> withReferred(operation.get("responses"), whole))
                 .distinct()
                 .toList();
 
-        assertThat(responses.stream().flatMap(part -> objectsWith("properties", part)))
+        Stream<JsonObject> objects = responses.stream()
+                .flatMap(part -> Stream.concat(objectsWith("properties", part), objectsWith("allOf", part)));
+
+        assertThat(objects.filter(schema -> schema.has("allOf") || !hasOnlyPlainValues(schema)))
                 .isNotEmpty()
-                .allMatch(schema ->
-                        new JsonPrimitive(true).equals(schema.get("additionalProperties")) || isLenientInGo(schema));
-        assertThat(responses.stream().flatMap(part -> objectsWith("allOf", part)))
-                .allMatch(OpenApiTest::isLenientInGo);
+                .allMatch(schema -> new JsonPrimitive(true).equals(schema.get("additionalProperties")));
     }
 
-    private static boolean isLenientInGo(JsonObject schema) {
-        return new JsonPrimitive(false).equals(schema.get("x-go-generate-unmarshal-json"));
+    private static boolean hasOnlyPlainValues(JsonObject schema) {
+        JsonObject fields = schema.getAsJsonObject("properties");
+        return schema.has("required")
+                && strings(schema.get("required")).containsAll(fields.keySet())
+                && fields.asMap().values().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .allMatch(field -> field.has("enum")
+                                || (field.get("type") instanceof JsonPrimitive type
+                                        && !Set.of("object", "array").contains(type.getAsString())));
     }
 
     /** Returns a part of the document, and all components to which it leads. */
