@@ -71,8 +71,9 @@ record ClusterProbe(HttpClient http, Optional<String> token) {
                     if (status.role().equals("leader")) {
                         members.add(member.id());
                     }
-                    if (!urls.contains(member.url())) {
-                        urls.add(member.url());
+                    String node = member.url().replaceFirst("/groups/.*", "");
+                    if (!urls.contains(node)) {
+                        urls.add(node);
                     }
                 }
             }
