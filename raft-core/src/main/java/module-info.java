@@ -12,4 +12,5 @@ module io.raftlite.core {
     exports io.raftlite.typed;
     exports io.raftlite.version;
     exports io.raftlite.wire;
+    exports io.raftlite.wrapper;
 }

@@ -12,6 +12,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +35,7 @@ final class CommitLogger {
     private static final Marker MARKER = MarkerFactory.getMarker("COMMIT");
     private static final Marker TEXT = MarkerFactory.getMarker("COMMAND_TEXT");
     private static final int MAX_TEXT = 80;
+    private static final int MAX_DESCRIPTION = 200;
     /** Zero-width characters and bidirectional marks, which are escaped in the log. */
     private static final String INVISIBLE =
             "\u00ad\u061c\u200b\u200c\u200d\u200e\u200f\u2028\u2029\u202a\u202b\u202c\u202d"
@@ -46,6 +48,7 @@ final class CommitLogger {
 
     private final String name;
     private final boolean hidesCommands;
+    private final StateMachine machine;
     private final Clock clock;
     private final Supplier<Status> status;
     private final LogLimit shared;
@@ -55,10 +58,17 @@ final class CommitLogger {
     private long rangeLast;
     private long rangeDeadlineNanos = Long.MAX_VALUE;
 
-    CommitLogger(String name, boolean hidesCommands, Clock clock, Supplier<Status> status, LogLimit shared) {
+    CommitLogger(
+            String name,
+            boolean hidesCommands,
+            StateMachine machine,
+            Clock clock,
+            Supplier<Status> status,
+            LogLimit shared) {
         this.shared = shared;
         this.name = name;
         this.hidesCommands = hidesCommands;
+        this.machine = machine;
         this.clock = clock;
         this.status = status;
         this.secondStartNanos = clock.nanoTime();
@@ -132,7 +142,7 @@ final class CommitLogger {
     }
 
     /**
-     * Returns the description of an entry for its log line. An unreadable entry is only described here; the applier
+     * Returns the description of an entry for its log line, or for a halt. Thread-safe. An unreadable entry is only described here; the applier
      * refuses it, with index and cause.
      */
     String text(Entry entry) {
@@ -163,9 +173,26 @@ final class CommitLogger {
             case COMMAND -> {}
         }
         int bytes = payload.remaining();
-        if (hidesCommands || !logger.isInfoEnabled(TEXT)) {
+        if (hidesCommands || (logger.isErrorEnabled() && !logger.isErrorEnabled(TEXT))) {
             return "(" + bytes + " bytes)";
         }
+        return description(payload).orElseGet(() -> asText(payload));
+    }
+
+    private Optional<String> description(ByteBuffer command) {
+        try {
+            return machine.describeForLog(command.slice().asReadOnlyBuffer())
+                    .map(text -> text.length() <= MAX_DESCRIPTION ? onOneLine(text) : cut(text, MAX_DESCRIPTION));
+        } catch (RuntimeException | Error failure) {
+            // A log line must not halt the member, nor show what the machine may have wanted to leave out.
+            Applier.throwIfFatal(failure);
+            return Optional.of("(" + command.remaining() + " bytes; describeForLog threw "
+                    + failure.getClass().getName() + ")");
+        }
+    }
+
+    private static String asText(ByteBuffer payload) {
+        int bytes = payload.remaining();
         boolean whole = bytes <= 4 * MAX_TEXT;
         if (!whole) {
             payload.limit(payload.position() + 4 * MAX_TEXT);
@@ -180,8 +207,11 @@ final class CommitLogger {
         if (whole && text.limit() <= MAX_TEXT) {
             return onOneLine(text);
         }
-        int end = Math.min(text.limit(), MAX_TEXT);
-        return onOneLine(text.limit(Character.isHighSurrogate(text.get(end - 1)) ? end - 1 : end)) + "…";
+        return cut(text, Math.min(text.limit(), MAX_TEXT));
+    }
+
+    private static String cut(CharSequence text, int end) {
+        return onOneLine(text.subSequence(0, Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end)) + "…";
     }
 
     /**

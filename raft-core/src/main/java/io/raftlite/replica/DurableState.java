@@ -469,6 +469,16 @@ public final class DurableState implements StateMachine {
     }
 
     @Override
+    public void validateSubmittedBytes(ByteBuffer command) {
+        machine.validateSubmittedBytes(command);
+    }
+
+    @Override
+    public Optional<String> describeForLog(ByteBuffer command) {
+        return machine.describeForLog(command);
+    }
+
+    @Override
     public ByteBuffer identity(ByteBuffer command) {
         return machine.identity(command);
     }

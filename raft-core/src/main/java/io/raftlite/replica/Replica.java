@@ -190,7 +190,7 @@ public final class Replica {
         this.submissions = new SubmissionQueue(
                 config, raft, clock, machine, keys, versions, memory, proposals, requests, completions);
         this.timers = new TimerProposer(config, raft, clock, machine, proposals, requests, versions);
-        this.commits = new CommitLogger(config.name(), config.hidesCommands(), clock, raft::status, lines);
+        this.commits = new CommitLogger(config.name(), config.hidesCommands(), machine, clock, raft::status, lines);
         this.queue = new ApplyQueue(
                 config,
                 raft,

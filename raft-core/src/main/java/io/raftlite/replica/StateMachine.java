@@ -118,6 +118,21 @@ public interface StateMachine {
     default void validate(ByteBuffer command) {}
 
     /**
+     * Throws {@link IllegalArgumentException} to refuse a command that a caller has submitted. Unlike {@link #validate}, it may use a clock or
+     * a setting: the retry of an applied command gets its first result all the same, and timers are not checked. It runs before {@code
+     * validate}, on the same thread, so it must be fast and must not read the state.
+     */
+    default void validateSubmittedBytes(ByteBuffer command) {}
+
+    /**
+     * Describes a command for a line of the log, or the reason of a halt; by default, those have its bytes as text. Called on any thread, and only
+     * if the text is used. Must depend only on the command. The first 200 characters count.
+     */
+    default Optional<String> describeForLog(ByteBuffer command) {
+        return Optional.empty();
+    }
+
+    /**
      * Returns what a command has in common with all its repeats; by default, that is the whole command. One with a
      * known idempotency key and something else here is refused, instead of getting the result of the first one. Nothing
      * is compared if this is empty.

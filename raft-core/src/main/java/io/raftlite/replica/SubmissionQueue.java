@@ -87,22 +87,33 @@ final class SubmissionQueue {
     void submit(Submission submission) {
         Sender sender = submission.sender.get();
         boolean canDecide = !(sender.origin() instanceof Origin.Keyed) || keys.knowsAllKeys();
+        Optional<RaftException> objection = objection(submission.command);
         int version;
         try {
-            version = versions.checksCommands() ? versionNeededBy(submission.command) : 0;
+            version = versions.checksCommands() && objection.isEmpty() ? versionNeededBy(submission.command) : 0;
         } catch (RuntimeException | Error invalid) {
             completions.fail(
                     submission.result, invalid instanceof RaftException refusal ? refusal : Applier.rejected(invalid));
             return;
         }
         if (canDecide && isOpen() && !versions.holds(version)) {
-            decide(submission, sender, version);
+            decide(submission, sender, version, objection);
         } else {
             hold(
-                    () -> decide(submission, submission.sender.get(), version),
+                    () -> decide(submission, submission.sender.get(), version, objection),
                     submission.result,
                     submission.command.remaining(),
                     version);
+        }
+    }
+
+    /** The check runs once, because its result may change: a command that it refuses has skipped the {@link VersionGate}. */
+    private Optional<RaftException> objection(ByteBuffer command) {
+        try {
+            machine.validateSubmittedBytes(command.slice().asReadOnlyBuffer());
+            return Optional.empty();
+        } catch (RuntimeException | Error invalid) {
+            return Optional.of(invalid instanceof RaftException refusal ? refusal : Applier.rejected(invalid));
         }
     }
 
@@ -228,10 +239,13 @@ final class SubmissionQueue {
         return first;
     }
 
-    private void decide(Submission submission, Sender sender, int version) {
+    private void decide(Submission submission, Sender sender, int version, Optional<RaftException> objection) {
         Optional<RaftException> refusal = versions.refusal(version).or(submission.precondition);
         if (refusal.isPresent()) {
             completions.fail(submission.result, refusal.get());
+        } else if (objection.isPresent()) {
+            Origin origin = keys.resolveOrigin(sender);
+            refuse(submission, origin, keys.reason(origin, objection.get()));
         } else {
             propose(submission, keys.resolveOrigin(sender), sender.client());
         }
@@ -262,7 +276,7 @@ final class SubmissionQueue {
     }
 
     /**
-     * Refuses a command temporarily, unless it was applied before: then it gets its first result. If it is in the
+     * Refuses a command, unless it was applied before: then it gets its first result. If it is in the
      * leader's log and may still be applied, the result waits for that, but for no other entry, because a full disk may
      * block everything uncommitted.
      */

@@ -6,6 +6,7 @@ import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
 import io.raftlite.version.Schema;
+import io.raftlite.version.ValueFormatter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,15 +31,18 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The rules are those of {@link StateMachine}. What the constructor of a record refuses never enters the log. Do not make
- * it refuse more later: the log may still have such commands, and each of them would halt every member.
+ * <p>The rules are those of {@link StateMachine}. Refuse invalid commands in {@link #checkBeforeLog}, not in the constructor of a record:
+ * each replay runs the constructor again, and a member halts if it throws then.
  *
  * @param <C> the commands, and the queries of clients in other processes: a record, or a sealed interface of records
  * @param <R> the results
  * @param <S> the state in a snapshot
  */
 public abstract class TypedMachine<C, R, S> implements StateMachine {
+    private static final int MAX_DESCRIPTION_CHARS = 200;
+
     private final Codec<C> commands;
+    private final Schema commandSchema;
     private final Codec<R> results;
     private final Codec<S> canonicalStates;
     private @Nullable Codec<S> states;
@@ -54,6 +58,7 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     protected TypedMachine(Adapter<?, ?>... adapters) {
         Type[] types = types(getClass());
         this.commands = Codec.of(types[0], adapters);
+        this.commandSchema = commands.schema();
         this.results = Codec.of(types[1], adapters);
         this.canonicalStates = new Codec<>(types[2], List.of(adapters), EncodingPurpose.COMPARISON, null);
     }
@@ -69,6 +74,14 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
         throw new IllegalArgumentException(
                 last.getName() + " must name its types: extends TypedMachine<Add, Long, Long>");
     }
+
+    /**
+     * Throws {@link IllegalArgumentException} to refuse a command before it enters the log; its caller gets {@code Rejected} with the message.
+     *
+     * <p>It never runs in a replay or for a timer, and the retry of an applied command still gets its first result. So it may use a clock, and
+     * a later release may refuse more. It runs on the event loop, beside {@code apply}: it must be fast, and must not read the state.
+     */
+    protected void checkBeforeLog(C command) {}
 
     /**
      * Applies a command, and returns its result: never null, so use {@code Optional} if there may be none. Implement either this method or
@@ -203,6 +216,22 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     @Override
     public final void validate(ByteBuffer command) {
         var unused = commands.decode(command);
+    }
+
+    @Override
+    public final void validateSubmittedBytes(ByteBuffer bytes) {
+        C command = commands.decode(bytes);
+        if (QueryTypes.isQuery(command)) {
+            throw new IllegalArgumentException(
+                    command.getClass().getSimpleName() + " is a query: send it with read, not with submit");
+        }
+        checkBeforeLog(command);
+    }
+
+    /** Returns the names and values of a command's components. Override it to leave out secrets. */
+    @Override
+    public Optional<String> describeForLog(ByteBuffer command) {
+        return ValueFormatter.format(commandSchema, command, MAX_DESCRIPTION_CHARS);
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.raftlite.Proposal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +32,8 @@ class CommitLoggerTest {
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
     private final TestReplica leader = TestReplica.leader(TestReplica.config().build(), new MemoryStorage());
     private long now;
-    private final CommitLogger commits = new CommitLogger("A", false, () -> now, leader.replica::status, LogLimit.NONE);
+    private final CommitLogger commits =
+            new CommitLogger("A", false, new Journal(), () -> now, leader.replica::status, LogLimit.NONE);
 
     @BeforeEach
     void listen() {
@@ -47,17 +50,18 @@ class CommitLoggerTest {
 
     @Test
     void entries_beyond_a_shared_limit_are_logged_as_a_range_when_that_allows_it() {
-        CommitLogger commits = new CommitLogger("A", false, () -> now, leader.replica::status, new LogLimit() {
-            @Override
-            public int takeLines(int entries) {
-                return 1;
-            }
+        CommitLogger commits =
+                new CommitLogger("A", false, new Journal(), () -> now, leader.replica::status, new LogLimit() {
+                    @Override
+                    public int takeLines(int entries) {
+                        return 1;
+                    }
 
-            @Override
-            public long reserveRange() {
-                return 2_000_000_000;
-            }
-        });
+                    @Override
+                    public long reserveRange() {
+                        return 2_000_000_000;
+                    }
+                });
 
         commits.committed(entries(1, 3));
         commits.tick(1_999_999_999);
@@ -130,8 +134,27 @@ class CommitLoggerTest {
     }
 
     @Test
+    void description_of_the_machine_is_cut_and_escaped_and_may_fail() {
+        assertThat(described(false, () -> "a\n".repeat(500))).isEqualTo("a↵".repeat(100) + "…");
+        assertThat(described(true, () -> "secret")).isEqualTo("(3 bytes)");
+        assertThat(described(false, () -> null)).startsWith("(3 bytes; describeForLog threw");
+    }
+
+    private String described(boolean hides, Supplier<String> description) {
+        Journal machine = new Journal() {
+            @Override
+            public Optional<String> describeForLog(ByteBuffer command) {
+                return Optional.of(description.get());
+            }
+        };
+        return new CommitLogger("A", hides, machine, () -> now, leader.replica::status, LogLimit.NONE)
+                .text(Entry.of(new EntryId(2, 1), 0, Entry.Type.COMMAND, ByteBuffer.allocate(3)));
+    }
+
+    @Test
     void size_alone_is_logged_by_a_replica_that_hides_commands() {
-        CommitLogger discreet = new CommitLogger("A", true, () -> now, leader.replica::status, LogLimit.NONE);
+        CommitLogger discreet =
+                new CommitLogger("A", true, new Journal(), () -> now, leader.replica::status, LogLimit.NONE);
         ByteBuffer command = ByteBuffer.wrap("SET x=secret".getBytes(StandardCharsets.UTF_8));
 
         assertThat(discreet.text(Entry.of(new EntryId(2, 1), 0, Entry.Type.COMMAND, command)))

@@ -10,7 +10,16 @@ public class Stock extends TypedMachine<Stock.Command, Boolean, Map<String, Inte
 
     record Take(String item, int count) implements Command {}
 
+    @ReadOnlyQuery
+    record InStock(String item) implements Command {}
+
     private final Map<String, Integer> counts = new TreeMap<>();
+
+    protected void checkBeforeLog(Command command) {
+        if (command instanceof Put put && put.count() < 1 || command instanceof Take take && take.count() < 1) {
+            throw new IllegalArgumentException("the count must be positive");
+        }
+    }
 
     protected Boolean apply(Command command) {
         if (command instanceof Put put) {
@@ -23,6 +32,10 @@ public class Stock extends TypedMachine<Stock.Command, Boolean, Map<String, Inte
             counts.put(take.item(), left);
         }
         return left >= 0;
+    }
+
+    protected Boolean query(Command query) {
+        return count(((InStock) query).item()) > 0;
     }
 
     int count(String item) {

@@ -2,25 +2,23 @@ package io.raftlite.sim;
 
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
-import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
-import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Versions;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Wraps a {@link DurableStateMachine} as the reference model that other instances are compared with. It commits after
  * each command, and its snapshot holds only the digest.
  */
-final class AutoCommitMachine implements StateMachine, AutoCloseable {
+final class AutoCommitMachine extends ForwardingMachine implements AutoCloseable {
     private final DurableStateMachine machine;
     private List<Long> keys = List.of();
 
     AutoCommitMachine(DurableStateMachine machine, Path directory) {
+        super(machine);
         this.machine = machine;
         MachineCalls.run("open", () -> machine.open(directory));
     }
@@ -49,36 +47,6 @@ final class AutoCommitMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public ByteBuffer query(long timeMillis, ByteBuffer query) {
-        return machine.query(timeMillis, query);
-    }
-
-    @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
-        return machine.scheduledCommand(last);
-    }
-
-    @Override
-    public Optional<Versions> declaredVersions() {
-        return machine.declaredVersions();
-    }
-
-    @Override
-    public int versionNeededBy(ByteBuffer command) {
-        return machine.versionNeededBy(command);
-    }
-
-    @Override
-    public int commandVersion() {
-        return machine.commandVersion();
-    }
-
-    @Override
-    public void validate(ByteBuffer command) {
-        machine.validate(command);
-    }
-
-    @Override
     public Snapshot snapshot() {
         byte[] digest = MachineCalls.digest(machine);
         return out -> out.write(digest);
@@ -87,6 +55,11 @@ final class AutoCommitMachine implements StateMachine, AutoCloseable {
     @Override
     public void restore(InputStream snapshot) {
         throw new UnsupportedOperationException("a digest cannot be restored");
+    }
+
+    @Override
+    public void restore(ApplyContext last, InputStream snapshot) {
+        restore(snapshot);
     }
 
     @Override

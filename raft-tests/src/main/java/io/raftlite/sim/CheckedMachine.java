@@ -5,7 +5,7 @@ import io.raftlite.replica.DurableState;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Versions;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * Wraps a server's state machine, and reports its calls to the {@link SafetyChecker}. Its snapshots contain the index
  * of their last command.
  */
-final class CheckedMachine implements StateMachine {
+final class CheckedMachine extends ForwardingMachine {
     private final CheckedServer server;
     private final SafetyChecker checker;
     private final StateMachine inner;
@@ -28,6 +28,7 @@ final class CheckedMachine implements StateMachine {
     private long appliedIndex;
 
     CheckedMachine(CheckedServer server, SafetyChecker checker, StateMachine inner) {
+        super(inner);
         this.server = server;
         this.checker = checker;
         this.inner = inner;
@@ -64,36 +65,6 @@ final class CheckedMachine implements StateMachine {
     public ByteBuffer query(long timeMillis, ByteBuffer query) {
         checker.queried(timeMillis);
         return inner.query(timeMillis, query);
-    }
-
-    @Override
-    public Optional<Versions> declaredVersions() {
-        return inner.declaredVersions();
-    }
-
-    @Override
-    public int versionNeededBy(ByteBuffer command) {
-        return inner.versionNeededBy(command);
-    }
-
-    @Override
-    public int commandVersion() {
-        return inner.commandVersion();
-    }
-
-    @Override
-    public void validate(ByteBuffer command) {
-        inner.validate(command);
-    }
-
-    @Override
-    public ByteBuffer identity(ByteBuffer command) {
-        return inner.identity(command);
-    }
-
-    @Override
-    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
-        return inner.identity(entry, command);
     }
 
     @Override

@@ -1,64 +1,32 @@
 package io.raftlite.sim;
 
-import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
-import io.raftlite.replica.ScheduledCommand;
-import io.raftlite.replica.Snapshot;
-import io.raftlite.replica.Versions;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** A {@link DurableStateMachine} that forwards its calls to another one; subclasses intercept some. */
-abstract class ForwardingDatabase implements DurableStateMachine {
+abstract class ForwardingDatabase extends ForwardingMachine implements DurableStateMachine {
     private final DurableStateMachine machine;
 
     ForwardingDatabase(DurableStateMachine machine) {
+        super(machine);
         this.machine = machine;
+    }
+
+    /** A query must use the {@link #view} of this wrapper. */
+    @Override
+    public ByteBuffer query(long timeMillis, ByteBuffer query) {
+        return DurableStateMachine.super.query(timeMillis, query);
     }
 
     @Override
     public void open(Path directory) throws Exception {
         machine.open(directory);
-    }
-
-    @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
-        return machine.scheduledCommand(last);
-    }
-
-    @Override
-    public Optional<Versions> declaredVersions() {
-        return machine.declaredVersions();
-    }
-
-    @Override
-    public int versionNeededBy(ByteBuffer command) {
-        return machine.versionNeededBy(command);
-    }
-
-    @Override
-    public int commandVersion() {
-        return machine.commandVersion();
-    }
-
-    @Override
-    public void validate(ByteBuffer command) {
-        machine.validate(command);
-    }
-
-    @Override
-    public void migrate(ApplyContext entry) {
-        machine.migrate(entry);
-    }
-
-    @Override
-    public ByteBuffer apply(ApplyContext entry, ByteBuffer command) {
-        return machine.apply(entry, command);
     }
 
     @Override
@@ -84,16 +52,6 @@ abstract class ForwardingDatabase implements DurableStateMachine {
     @Override
     public boolean copyTo(Path directory) throws Exception {
         return machine.copyTo(directory);
-    }
-
-    @Override
-    public Snapshot snapshot() {
-        return machine.snapshot();
-    }
-
-    @Override
-    public void restore(ApplyContext last, InputStream snapshot) throws IOException {
-        machine.restore(last, snapshot);
     }
 
     @Override

@@ -2,11 +2,9 @@ package io.raftlite.sim;
 
 import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
-import io.raftlite.replica.ScheduledCommand;
-import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -161,7 +159,16 @@ final class MachineInvariants {
         }
     }
 
-    private record Checked(StateMachine machine, MachineInvariants invariants) implements StateMachine, AutoCloseable {
+    private static final class Checked extends ForwardingMachine implements AutoCloseable {
+        private final StateMachine machine;
+        private final MachineInvariants invariants;
+
+        Checked(StateMachine machine, MachineInvariants invariants) {
+            super(machine);
+            this.machine = machine;
+            this.invariants = invariants;
+        }
+
         @Override
         public void migrate(ApplyContext entry) {
             machine.migrate(entry);
@@ -182,51 +189,6 @@ final class MachineInvariants {
                         invariant.holds.test(machine),
                         () -> "the invariant '" + invariant.name + "' does not hold after " + step.get());
             }
-        }
-
-        @Override
-        public ByteBuffer query(long timeMillis, ByteBuffer query) {
-            return machine.query(timeMillis, query);
-        }
-
-        @Override
-        public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
-            return machine.scheduledCommand(last);
-        }
-
-        @Override
-        public Optional<Versions> declaredVersions() {
-            return machine.declaredVersions();
-        }
-
-        @Override
-        public int versionNeededBy(ByteBuffer command) {
-            return machine.versionNeededBy(command);
-        }
-
-        @Override
-        public int commandVersion() {
-            return machine.commandVersion();
-        }
-
-        @Override
-        public void validate(ByteBuffer command) {
-            machine.validate(command);
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            return machine.snapshot();
-        }
-
-        @Override
-        public void restore(InputStream snapshot) throws IOException {
-            machine.restore(snapshot);
-        }
-
-        @Override
-        public void restore(ApplyContext last, InputStream snapshot) throws IOException {
-            machine.restore(last, snapshot);
         }
 
         @Override

@@ -36,6 +36,7 @@ final class ImportRulesTest {
     private static final String BOOTSTRAP = "io.raftlite.bootstrap";
     private static final String DRIVER = "io.raftlite.driver";
     private static final String WIRE = "io.raftlite.wire";
+    private static final String WRAPPER = "io.raftlite.wrapper";
     private static final String TYPED = "io.raftlite.typed";
     private static final String SIM = "io.raftlite.sim";
     private static final String SCENARIO = "io.raftlite.sim.scenario";
@@ -107,7 +108,7 @@ final class ImportRulesTest {
     @ArchTest
     static final ArchRule the_driver_and_the_codec_of_messages_need_no_more_than_a_replica = classes()
             .that()
-            .resideInAnyPackage(DRIVER, WIRE)
+            .resideInAnyPackage(DRIVER, WIRE, WRAPPER)
             .should()
             .onlyDependOnClassesThat(areAmong(with(
                     OF_A_REPLICA,
@@ -121,7 +122,8 @@ final class ImportRulesTest {
                     BOOTSTRAP,
                     TYPED,
                     DRIVER,
-                    WIRE)));
+                    WIRE,
+                    WRAPPER)));
 
     /** Typed machines may use reflection, which they need for the records of a program. */
     @ArchTest
@@ -161,6 +163,7 @@ final class ImportRulesTest {
                     CORE,
                     REPLICA,
                     DRIVER,
+                    WRAPPER,
                     WIRE,
                     TYPED,
                     SIM)));

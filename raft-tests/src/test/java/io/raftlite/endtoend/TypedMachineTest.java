@@ -12,7 +12,9 @@ import io.raftlite.node.RaftNode;
 import io.raftlite.ports.FreePorts;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Origin;
+import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.typed.Codec;
+import io.raftlite.typed.ReadOnlyQuery;
 import io.raftlite.typed.TypedMachine;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
@@ -23,6 +25,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,6 +51,7 @@ class TypedMachineTest {
         }
     }
 
+    @ReadOnlyQuery
     record Left(String item) implements Request {}
 
     record Unknown() implements Request {}
@@ -61,6 +65,24 @@ class TypedMachineTest {
     static final class Stock extends TypedMachine<Request, Integer, Map<String, Integer>> {
         private final Map<String, Integer> counts = new TreeMap<>();
         private long lastMillis;
+        private volatile boolean isClosed;
+
+        @Override
+        protected void checkBeforeLog(Request request) {
+            if (isClosed) {
+                throw new IllegalArgumentException("the shop is closed");
+            }
+        }
+
+        /** An egg closes the shop, and then brings a hen. */
+        @Override
+        protected Optional<ScheduledCommand<Request>> nextTimer() {
+            if (!counts.containsKey("egg") || counts.containsKey("hen")) {
+                return Optional.empty();
+            }
+            isClosed = true;
+            return Optional.of(new ScheduledCommand<>(lastMillis, new Put("hen", 1)));
+        }
 
         @Override
         protected Integer apply(Request request) {
@@ -190,6 +212,39 @@ class TypedMachineTest {
         assertThat(remote.read(new Left("apple")).join()).isEqualTo(5);
         assertThat(node.read(() -> Map.copyOf(stock.counts)).join()).isEqualTo(Map.of("apple", 5));
         assertThat(node.read(() -> stock.lastMillis).join()).isPositive();
+    }
+
+    @Test
+    void a_query_that_is_submitted_is_refused_and_halts_nothing() {
+        assertThatThrownBy(() -> node.submit(stock, new Left("apple")).join()).hasMessageContaining("Left is a query");
+        assertThatThrownBy(() -> remote.submit(new Left("apple")).join()).hasMessageContaining("Left is a query");
+
+        assertThat(remote.submit(new Put("apple", 3)).join()).isEqualTo(3);
+    }
+
+    @Test
+    void the_check_refuses_a_new_command_but_no_replay_retry_or_restore() throws Exception {
+        Origin.Keyed key = new Origin.Keyed("first");
+        node.submit(stock, new Put("apple", 2), key).join();
+        node.close();
+        stock = new Stock();
+        stock.isClosed = true;
+        node = RaftNode.start(config, stock);
+
+        assertThatThrownBy(() -> node.submit(stock, new Put("apple", 2)).join())
+                .hasMessageContaining("the shop is closed");
+        assertThat(node.submit(stock, new Put("apple", 2), key).join()).isEqualTo(2);
+        long index = node.backup(data.resolve("backup"));
+        assertThat(node.restore(data.resolve("backup"))).isGreaterThan(index);
+    }
+
+    @Test
+    void the_check_skips_timers() {
+        node.submit(stock, new Put("egg", 1)).join();
+
+        assertThat(node.awaitState(() -> stock.counts.containsKey("hen"), has -> has, RunningProcess.LIMIT)
+                        .join())
+                .isTrue();
     }
 
     /** A member whose digest differs halts, and members may have different orders from snapshots of release 1.1. */

@@ -3,10 +3,8 @@ package io.raftlite.node.backup;
 import io.raftlite.node.api.StoreReport;
 import io.raftlite.node.calls.OutOfResourceErrors;
 import io.raftlite.replica.ApplyContext;
-import io.raftlite.replica.ScheduledCommand;
-import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Versions;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -22,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Wraps the application's state machine, and adds internal queries: a read barrier, and tasks on the applier's thread. */
-public final class NodeStateMachine implements StateMachine {
+public final class NodeStateMachine extends ForwardingMachine {
     private static final Logger logger = LoggerFactory.getLogger(NodeStateMachine.class);
 
     /** A query that does nothing: once it completes, every command that was acknowledged before it is applied. */
@@ -58,9 +56,14 @@ public final class NodeStateMachine implements StateMachine {
             Path spoolDirectory,
             boolean isInMemory,
             BooleanSupplier isDiskFull) {
+        this(application, new RestorableMachine(node, application, spoolDirectory, isInMemory), isDiskFull);
+    }
+
+    private NodeStateMachine(StateMachine application, RestorableMachine machine, BooleanSupplier isDiskFull) {
+        super(machine);
         this.isDiskFull = isDiskFull;
         this.application = application;
-        this.machine = new RestorableMachine(node, application, spoolDirectory, isInMemory);
+        this.machine = machine;
     }
 
     /** Returns whether this node has too little memory for the state to be given a vote. Thread-safe. */
@@ -165,16 +168,6 @@ public final class NodeStateMachine implements StateMachine {
         changeListener.run();
     }
 
-    @Override
-    public Optional<Versions> declaredVersions() {
-        return machine.declaredVersions();
-    }
-
-    @Override
-    public int versionNeededBy(ByteBuffer command) {
-        return machine.versionNeededBy(command);
-    }
-
     private void beforeChange(long index, long timeMillis) {
         if (!tasksAtIndex.isEmpty()) {
             tasksAtIndex.values().stream()
@@ -211,31 +204,6 @@ public final class NodeStateMachine implements StateMachine {
         if (lastCommand <= pending.index) {
             pending.task.accept(timeMillis);
         }
-    }
-
-    @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
-        return machine.scheduledCommand(last);
-    }
-
-    @Override
-    public ByteBuffer identity(ByteBuffer command) {
-        return machine.identity(command);
-    }
-
-    @Override
-    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
-        return machine.identity(entry, command);
-    }
-
-    @Override
-    public Snapshot snapshot() {
-        return machine.snapshot();
-    }
-
-    @Override
-    public void restore(InputStream snapshot) throws IOException {
-        machine.restore(snapshot);
     }
 
     @Override

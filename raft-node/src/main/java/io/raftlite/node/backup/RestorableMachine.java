@@ -10,10 +10,10 @@ import io.raftlite.replica.DurableState;
 import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.StateMachine;
-import io.raftlite.replica.Versions;
 import io.raftlite.typed.TypedMachine;
 import io.raftlite.version.UnknownVersionException;
 import io.raftlite.version.VersionEntry;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>The received chunks are part of the state, and wait in a {@link RestoreSpool}. There is at most one restore: a new one
  * replaces an unfinished one. Without a restore, commands, results and snapshots are exactly the machine's own.
  */
-public final class RestorableMachine implements StateMachine {
+public final class RestorableMachine extends ForwardingMachine {
     private static final Logger logger = LoggerFactory.getLogger(RestorableMachine.class);
 
     /**
@@ -73,6 +73,7 @@ public final class RestorableMachine implements StateMachine {
      * @param isInMemory whether the log of this node is in its heap
      */
     public RestorableMachine(String node, StateMachine machine, Path directory, boolean isInMemory) {
+        super(machine);
         if (machine instanceof TypedMachine<?, ?, ?> typed) {
             // Refuses a proxy.
             var unused = TypedMachine.schemaOf(typed);
@@ -188,6 +189,20 @@ public final class RestorableMachine implements StateMachine {
         }
     }
 
+    @Override
+    public void validateSubmittedBytes(ByteBuffer command) {
+        if (!RestoreProtocol.isReserved(command)) {
+            machine.validateSubmittedBytes(command);
+        }
+    }
+
+    @Override
+    public Optional<String> describeForLog(ByteBuffer command) {
+        return RestoreProtocol.isReserved(command)
+                ? Optional.of("(" + command.remaining() + " bytes of a restore)")
+                : machine.describeForLog(command);
+    }
+
     /** Deletes the chunks of an open restore, because the node has stopped. Thread-safe. */
     public void close() {
         PendingRestore restore = pending;
@@ -196,20 +211,10 @@ public final class RestorableMachine implements StateMachine {
         }
     }
 
-    @Override
-    public ByteBuffer identity(ByteBuffer command) {
-        return machine.identity(command);
-    }
-
     /** The key of a restore comes with a command that the machine does not know. */
     @Override
     public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
         return RestoreProtocol.isReserved(command) ? command : machine.identity(entry, command);
-    }
-
-    @Override
-    public Optional<Versions> declaredVersions() {
-        return machine.declaredVersions();
     }
 
     @Override

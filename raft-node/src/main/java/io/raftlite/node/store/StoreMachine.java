@@ -12,10 +12,9 @@ import io.raftlite.node.kv.Query;
 import io.raftlite.node.kv.StoreReplacement;
 import io.raftlite.protocol.StatusResponse;
 import io.raftlite.replica.ApplyContext;
-import io.raftlite.replica.ScheduledCommand;
 import io.raftlite.replica.Snapshot;
-import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
+import io.raftlite.wrapper.ForwardingMachine;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * members can hold, and refuses large reads while there is no memory for their responses. It also records each change
  * for watchers.
  */
-final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMachine {
+final class StoreMachine extends ForwardingMachine implements StoreReport, SelfRestoringMachine {
     private final ChangeHistory history;
     private final KeyValueMachine machine;
     private final MemoryBudgets memoryBudgets;
@@ -53,11 +52,21 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     private volatile long replacedIndex;
 
     StoreMachine(StoreCapacity capacity, ChangeHistory history, StoreBudgets budgets, MemoryBudgets memoryBudgets) {
+        this(new KeyValueMachine(history), capacity, history, budgets, memoryBudgets);
+    }
+
+    private StoreMachine(
+            KeyValueMachine machine,
+            StoreCapacity capacity,
+            ChangeHistory history,
+            StoreBudgets budgets,
+            MemoryBudgets memoryBudgets) {
+        super(machine);
         this.budgets = budgets;
         this.memoryBudgets = memoryBudgets;
         this.capacity = capacity;
         this.history = history;
-        this.machine = new KeyValueMachine(history);
+        this.machine = machine;
     }
 
     /** Returns the memory budgets for requests and responses. */
@@ -89,11 +98,6 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     /** Sets how to count the clients that watch keys, for the metrics. */
     void countWatchers(IntSupplier count) {
         watchers = count;
-    }
-
-    @Override
-    public Optional<ScheduledCommand<ByteBuffer>> scheduledCommand(ApplyContext last) {
-        return machine.scheduledCommand(last);
     }
 
     @Override
@@ -251,18 +255,13 @@ final class StoreMachine implements StateMachine, StoreReport, SelfRestoringMach
     }
 
     @Override
-    public ByteBuffer identity(ByteBuffer command) {
-        return machine.identity(command);
-    }
-
-    @Override
-    public ByteBuffer identity(ApplyContext entry, ByteBuffer command) {
-        return machine.identity(entry, command);
-    }
-
-    @Override
     public Optional<Versions> declaredVersions() {
         return Optional.of(CommandKind.VERSIONS);
+    }
+
+    @Override
+    public int commandVersion() {
+        return CommandKind.VERSIONS.latest();
     }
 
     @Override

@@ -1,0 +1,153 @@
+package io.raftlite.version;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Turns the bytes of a typed value into text by its {@link Schema}, as in {@code Put[item="nail", count=5]}. It needs no class of the program, and
+ * runs none of its code. The limit of the text also limits the work.
+ */
+public final class ValueFormatter {
+    private static final int CODEC_FORMAT = 1;
+
+    private final ByteBuffer in;
+    private final int maxChars;
+    private final StringBuilder text = new StringBuilder();
+
+    private ValueFormatter(ByteBuffer in, int maxChars) {
+        this.in = in;
+        this.maxChars = maxChars;
+    }
+
+    /** Returns the text, which ends with "…" if it is cut; empty if the bytes are no value of the type. It leaves their position. */
+    public static Optional<String> format(Schema type, ByteBuffer bytes, int maxChars) {
+        try {
+            return new ValueFormatter(bytes.slice(), maxChars).format(type);
+        } catch (BufferUnderflowException | IllegalArgumentException otherType) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> format(Schema type) {
+        if (in.get() != CODEC_FORMAT) {
+            return Optional.empty();
+        }
+        value(type);
+        if (isFull()) {
+            int end = Character.isHighSurrogate(text.charAt(maxChars - 1)) ? maxChars - 1 : maxChars;
+            return Optional.of(text.substring(0, end) + "…");
+        }
+        return in.hasRemaining() ? Optional.empty() : Optional.of(text.toString());
+    }
+
+    private boolean isFull() {
+        return text.length() > maxChars;
+    }
+
+    private void value(Schema type) {
+        if (isFull()) {
+            return;
+        }
+        List<Schema.Part> parts = type.parts();
+        switch (type.kind()) {
+            case BINARY -> text.append(binary(type.name()));
+            case TEXT, ENUM -> text.append(type.name().equals("String") ? '"' + string() + '"' : string());
+            case OPTIONAL -> {
+                if (in.get() == 0) {
+                    text.append("empty");
+                } else {
+                    value(parts.get(0).type());
+                }
+            }
+            case LIST, SET -> elements('[', parts.get(0).type(), ']');
+            case MAP -> elements('{', parts.get(0).type(), '}');
+            case ENTRY -> {
+                value(parts.get(0).type());
+                text.append('=');
+                value(parts.get(1).type());
+            }
+            case RECORD -> components(type);
+            case CHOICE -> {
+                String name = string();
+                value(parts.stream()
+                        .filter(part -> part.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(IllegalArgumentException::new)
+                        .type());
+            }
+        }
+    }
+
+    private Object binary(String type) {
+        return switch (type) {
+            case "Long" -> in.getLong();
+            case "Integer" -> in.getInt();
+            case "Short" -> in.getShort();
+            case "Byte" -> in.get();
+            case "Character" -> in.getChar();
+            case "Double" -> in.getDouble();
+            case "Float" -> in.getFloat();
+            case "Boolean" -> in.get() != 0;
+            default -> "(" + bytes().remaining() + " bytes)";
+        };
+    }
+
+    private String string() {
+        ByteBuffer bytes = bytes();
+        // A character has at most four bytes, so a text that is cut here is cut again at the limit.
+        return StandardCharsets.UTF_8
+                .decode(bytes.limit((int) Math.min(bytes.limit(), 4L * maxChars + 4)))
+                .toString();
+    }
+
+    private ByteBuffer bytes() {
+        int length = in.getInt();
+        ByteBuffer bytes = in.slice().limit(length);
+        in.position(in.position() + length);
+        return bytes;
+    }
+
+    private void elements(char open, Schema element, char close) {
+        int count = in.getInt();
+        text.append(open);
+        for (int i = 0; i < count && !isFull(); i++) {
+            text.append(i == 0 ? "" : ", ");
+            value(element);
+        }
+        text.append(close);
+    }
+
+    private void components(Schema type) {
+        int written = Byte.toUnsignedInt(in.get());
+        text.append(type.name()).append('[');
+        for (int i = 0; i < type.parts().size(); i++) {
+            Schema.Part component = type.parts().get(i);
+            text.append(i == 0 ? "" : ", ").append(component.name()).append('=');
+            if (i < written) {
+                value(component.type());
+            } else {
+                text.append(omitted(component.type()));
+            }
+        }
+        text.append(']');
+    }
+
+    /** The codec leaves out the last components of a record if they are empty. */
+    private static String omitted(Schema type) {
+        return switch (type.kind()) {
+            case LIST, SET -> "[]";
+            case MAP -> "{}";
+            case BINARY, TEXT ->
+                switch (type.name()) {
+                    case "String" -> "\"\"";
+                    case "Boolean" -> "false";
+                    case "byte[]" -> "(0 bytes)";
+                    default -> "0";
+                };
+            default -> "empty";
+        };
+    }
+}
