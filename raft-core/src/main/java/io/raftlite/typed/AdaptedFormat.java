@@ -9,7 +9,12 @@ import java.util.Optional;
 /** Encodes the type of an {@link Adapter} as its stored type. */
 @SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type.
 record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements ValueFormat {
+    private record Captured(Object stored) {}
+
     private Object toStored(Object value) {
+        if (value instanceof Captured captured) {
+            return captured.stored;
+        }
         return FormatResolver.require(adapter.toStored().apply((T) value), "the result of an adapter");
     }
 
@@ -40,6 +45,16 @@ record AdaptedFormat<T, S>(Adapter<T, S> adapter, ValueFormat stored) implements
     @Override
     public int versionNeededBy(Object value) {
         return stored.versionNeededBy(toStored(value));
+    }
+
+    @Override
+    public boolean isImmutable() {
+        return false;
+    }
+
+    @Override
+    public Object capture(Object value) {
+        return new Captured(stored.capture(toStored(value)));
     }
 
     @Override

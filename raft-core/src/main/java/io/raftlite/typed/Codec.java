@@ -98,7 +98,7 @@ public final class Codec<T> {
     public ByteBuffer encode(T value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
-            write(value, bytes);
+            writeUnbuffered(value, bytes);
         } catch (IOException impossible) {
             throw new UncheckedIOException("memory takes every write", impossible);
         }
@@ -115,7 +115,7 @@ public final class Codec<T> {
         byte[] copy = new byte[bytes.remaining()];
         bytes.get(bytes.position(), copy);
         try {
-            return read(new ByteArrayInputStream(copy));
+            return readUnbuffered(new ByteArrayInputStream(copy));
         } catch (IOException wrong) {
             throw new IllegalArgumentException(wrong.getMessage(), wrong);
         }
@@ -133,17 +133,31 @@ public final class Codec<T> {
         return format.schema();
     }
 
-    void write(T value, OutputStream to) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to));
+    /** Returns a stand-in for a value that may change; see {@link ValueFormat#capture}. */
+    Object capture(T value) {
+        return format.capture(value);
+    }
+
+    /** Writes a value, or its {@linkplain #capture stand-in}. */
+    void write(Object value, OutputStream to) throws IOException {
+        writeUnbuffered(value, new BufferedOutputStream(to));
+    }
+
+    private void writeUnbuffered(Object value, OutputStream to) throws IOException {
+        DataOutputStream out = new DataOutputStream(to);
         out.writeByte(VERSION);
         format.write(FormatResolver.require(value, "the " + format), out);
         out.flush();
     }
 
+    T read(InputStream from) throws IOException {
+        return readUnbuffered(new BufferedInputStream(from));
+    }
+
     /** Reads to the end, because only there a damaged snapshot is noticed. */
     @SuppressWarnings("unchecked") // The format is that of the type.
-    T read(InputStream from) throws IOException {
-        DataInputStream in = new DataInputStream(new BufferedInputStream(from));
+    private T readUnbuffered(InputStream from) throws IOException {
+        DataInputStream in = new DataInputStream(from);
         int version = in.read();
         if (version != VERSION) {
             throw new IOException(

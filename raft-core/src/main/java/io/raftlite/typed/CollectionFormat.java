@@ -12,6 +12,7 @@ import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -27,9 +28,18 @@ record CollectionFormat(
         Schema.Kind kind,
         String name,
         ValueFormat element,
-        Predicate<Object> keepsOrder,
+        Predicate<CollectionShape> keepsOrder,
         Function<List<Object>, Object> whole)
         implements ValueFormat {
+    /** The classes behind {@code List.of} and its like. An unmodifiable view is not among them, because its source may change. */
+    private static final List<Class<?>> IMMUTABLE = List.of(
+            List.of().getClass(),
+            List.of(1).getClass(),
+            Set.of().getClass(),
+            Set.of(1).getClass(),
+            Map.of().getClass(),
+            Map.of(1, 1).getClass());
+
     static CollectionFormat list(ValueFormat element) {
         return new CollectionFormat(Schema.Kind.LIST, "List<" + element + ">", element, list -> true, all -> all);
     }
@@ -55,22 +65,62 @@ record CollectionFormat(
     public void write(Object value, DataOutputStream out) throws IOException {
         Collection<?> all = elements(value);
         out.writeInt(all.size());
-        if (keepsOrder.test(value)) {
+        if (keepsOrder.test(shape(value))) {
             for (Object one : all) {
-                element.write(FormatResolver.require(one, "an element of " + name), out);
+                element.write(required(one), out);
             }
             return;
         }
         List<byte[]> written = new ArrayList<>(all.size());
         for (Object one : all) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            element.write(FormatResolver.require(one, "an element of " + name), new DataOutputStream(bytes));
+            element.write(required(one), new DataOutputStream(bytes));
             written.add(bytes.toByteArray());
         }
         written.sort(Arrays::compareUnsigned);
         for (byte[] bytes : written) {
             out.write(bytes);
         }
+    }
+
+    private static CollectionShape shape(Object value) {
+        if (value instanceof CapturedCollection captured) {
+            return captured.shape();
+        }
+        return CollectionShape.of(value);
+    }
+
+    private Object required(Object one) {
+        return one != null ? one : FormatResolver.require(one, "an element of " + name);
+    }
+
+    @Override
+    public boolean isImmutable() {
+        return false;
+    }
+
+    @Override
+    public Object capture(Object value) {
+        if (element.isImmutable() && IMMUTABLE.contains(value.getClass())) {
+            return value;
+        }
+        Collection<?> all = elements(value);
+        Object[] captured = new Object[all.size()];
+        Object[] values = kind == Schema.Kind.MAP ? new Object[captured.length] : null;
+        int i = 0;
+        for (Object one : all) {
+            Object copy = element.capture(required(one));
+            if (values != null) {
+                values[i] = ((Map.Entry<?, ?>) copy).getValue();
+                copy = ((Map.Entry<?, ?>) copy).getKey();
+            }
+            captured[i++] = copy;
+        }
+        CollectionShape shape = shape(value);
+        // Up to two elements, List.of needs no array.
+        return shape == CollectionShape.SEQUENCE && captured.length <= 2
+                ? List.of(captured)
+                : new CapturedCollection(shape, captured, values);
     }
 
     @Override
@@ -118,7 +168,23 @@ record CollectionFormat(
         public void write(Object entry, DataOutputStream out) throws IOException {
             Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
             key.write(FormatResolver.require(pair.getKey(), "a key"), out);
-            value.write(FormatResolver.require(pair.getValue(), "the value of " + pair.getKey()), out);
+            value.write(valueOf(pair), out);
+        }
+
+        private static Object valueOf(Map.Entry<?, ?> pair) {
+            Object found = pair.getValue();
+            return found != null ? found : FormatResolver.require(found, "the value of " + pair.getKey());
+        }
+
+        @Override
+        public boolean isImmutable() {
+            return key.isImmutable() && value.isImmutable();
+        }
+
+        @Override
+        public Object capture(Object entry) {
+            Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;
+            return Map.entry(key.capture(FormatResolver.require(pair.getKey(), "a key")), value.capture(valueOf(pair)));
         }
 
         @Override

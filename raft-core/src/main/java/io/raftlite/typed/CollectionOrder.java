@@ -1,9 +1,6 @@
 package io.raftlite.typed;
 
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,10 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.Spliterator;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +38,7 @@ final class CollectionOrder {
         this.name = name;
         this.purpose = purpose;
         this.isDeclaredSorted = isDeclaredSorted;
-        this.isPrototypeSorted = isSorted(prototype);
+        this.isPrototypeSorted = CollectionShape.isSorted(prototype);
         this.linkedPrototype = prototype instanceof LinkedHashMap<?, ?> linked ? emptyClone(linked) : null;
         this.comparator = comparator(prototype);
     }
@@ -57,41 +52,25 @@ final class CollectionOrder {
      *
      * @throws IllegalArgumentException if its declared type is sorted, and it would be sorted otherwise after it was read
      */
-    boolean keepsOrder(Object collection) {
+    boolean keepsOrder(CollectionShape shape) {
         if (purpose == EncodingPurpose.COMPARISON) {
             return false;
         }
-        checkSorting(collection);
-        return purpose == EncodingPurpose.SNAPSHOT && isOrdered(collection);
-    }
-
-    /** Returns whether the iteration order of a set or map is defined, and so the same in every process. */
-    private static boolean isOrdered(Object collection) {
-        Collection<?> all = collection instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) collection;
-        // The spliterator also reveals what is inside an unmodifiable or synchronized view.
-        return isSorted(collection)
-                || collection instanceof CopyOnWriteArraySet
-                || all.spliterator().hasCharacteristics(Spliterator.ORDERED);
-    }
-
-    private static boolean isSorted(@Nullable Object collection) {
-        return collection instanceof SortedSet
-                || collection instanceof SortedMap
-                || collection instanceof EnumSet
-                || collection instanceof EnumMap;
+        checkSorting(shape);
+        return purpose == EncodingPurpose.SNAPSHOT && shape != CollectionShape.UNORDERED;
     }
 
     /** Returns null for the natural order, and for a collection that is not sorted. */
     @SuppressWarnings("unchecked") // It only gets elements of the type at this position.
-    private static @Nullable Comparator<Object> comparator(@Nullable Object collection) {
+    static @Nullable Comparator<Object> comparator(@Nullable Object collection) {
         Comparator<?> own = collection instanceof SortedSet<?> set
                 ? set.comparator()
                 : collection instanceof SortedMap<?, ?> map ? map.comparator() : null;
         return Comparator.naturalOrder().equals(own) ? null : (Comparator<Object>) own;
     }
 
-    private void checkSorting(Object collection) {
-        if (isDeclaredSorted && (comparator(collection) == null) != (comparator == null)) {
+    private void checkSorting(CollectionShape shape) {
+        if (isDeclaredSorted && (shape == CollectionShape.BY_COMPARATOR) != (comparator != null)) {
             throw new IllegalArgumentException(
                     "a " + name + " has a comparator that cannot be restored: use the natural"
                             + " order, or the one that this collection has in the state of a new machine");
@@ -100,7 +79,7 @@ final class CollectionOrder {
         if (purpose == EncodingPurpose.SNAPSHOT
                 && !isDeclaredSorted
                 && !isPrototypeSorted
-                && isSorted(collection)
+                && (shape == CollectionShape.NATURAL || shape == CollectionShape.BY_COMPARATOR)
                 && !hasWarned) {
             hasWarned = true;
             logger.warn(

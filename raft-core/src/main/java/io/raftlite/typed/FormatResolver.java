@@ -188,6 +188,16 @@ final class FormatResolver {
 
     private record EnumFormat(Class<?> type, Map<String, Integer> versions) implements ValueFormat {
         @Override
+        public boolean isImmutable() {
+            return true;
+        }
+
+        @Override
+        public Object capture(Object value) {
+            return value;
+        }
+
+        @Override
         public int versionNeededBy(Object value) {
             return versions.getOrDefault(((Enum<?>) value).name(), 1);
         }
@@ -220,6 +230,16 @@ final class FormatResolver {
     }
 
     private record OptionalFormat(ValueFormat content) implements ValueFormat {
+        @Override
+        public boolean isImmutable() {
+            return content.isImmutable();
+        }
+
+        @Override
+        public Object capture(Object value) {
+            return isImmutable() ? value : ((Optional<?>) value).map(content::capture);
+        }
+
         @Override
         public int versionNeededBy(Object value) {
             return ((Optional<?>) value).map(content::versionNeededBy).orElse(1);

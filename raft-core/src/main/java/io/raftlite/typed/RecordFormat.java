@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -20,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The last components are left out if they are empty. So members of an older version, which lack them, can read the bytes.
  */
 final class RecordFormat implements ValueFormat {
-    private record Component(String name, Method accessor, ValueFormat format, int since) {
+    private record Component(String name, Method accessor, Field field, ValueFormat format, int since) {
+        Object field(Object value) {
+            return call(() -> field.get(value));
+        }
+
         Object of(Object value) {
             return FormatResolver.require(call(() -> accessor.invoke(value)), name);
         }
@@ -32,6 +37,7 @@ final class RecordFormat implements ValueFormat {
     private final int since;
     private final Constructor<?> constructor;
     private final List<Component> components = new ArrayList<>();
+    private final boolean isImmutable;
 
     RecordFormat(Class<?> type, FormatResolver formats, @Nullable Object prototype) {
         this.type = type;
@@ -49,28 +55,42 @@ final class RecordFormat implements ValueFormat {
             for (RecordComponent one : all) {
                 Method accessor = one.getAccessor();
                 accessor.setAccessible(true);
+                Field field = type.getDeclaredField(one.getName());
+                field.setAccessible(true);
                 Object part = prototype == null ? null : call(() -> accessor.invoke(prototype));
                 String name = type.getSimpleName() + "." + one.getName();
                 components.add(new Component(
-                        name, accessor, formats.of(one.getGenericType(), part), formats.since(one, name)));
+                        name, accessor, field, formats.of(one.getGenericType(), part), formats.since(one, name)));
             }
-        } catch (NoSuchMethodException impossible) {
-            throw new IllegalStateException("every record has this constructor", impossible);
+        } catch (NoSuchMethodException | NoSuchFieldException impossible) {
+            throw new IllegalStateException("every record has this constructor, and these fields", impossible);
         } catch (InaccessibleObjectException closed) {
             throw new IllegalArgumentException(
                     "the module of " + type.getName() + " must open its package to io.raftlite.core", closed);
         }
+        this.isImmutable = components.stream().allMatch(component -> component.format.isImmutable());
     }
 
     /** Returns the values of the components that are written. */
     private List<Object> written(Object value) {
-        List<Object> parts =
-                components.stream().map(component -> component.of(value)).toList();
+        List<Object> parts = Arrays.asList(parts(value));
         int count = parts.size();
         while (count > 0 && components.get(count - 1).format.isDefault(parts.get(count - 1))) {
             count--;
         }
         return parts.subList(0, count);
+    }
+
+    private Object[] parts(Object value) {
+        Object[] parts = new Object[components.size()];
+        if (value instanceof Object[] captured) {
+            Arrays.setAll(
+                    parts,
+                    i -> captured[i] != null ? captured[i] : components.get(i).field(captured[parts.length]));
+        } else {
+            Arrays.setAll(parts, i -> components.get(i).of(value));
+        }
+        return parts;
     }
 
     @Override
@@ -112,6 +132,35 @@ final class RecordFormat implements ValueFormat {
             needed = Math.max(needed, Math.max(component.since, component.format.versionNeededBy(parts.get(i))));
         }
         return needed;
+    }
+
+    @Override
+    public boolean isImmutable() {
+        return isImmutable;
+    }
+
+    /**
+     * The stand-in is an array of the copied components, and then the record. A null stands for a field that cannot change, so that no number
+     * is boxed. Only the field shows that: an accessor may return an immutable copy of a list that changes.
+     */
+    @Override
+    public Object capture(Object value) {
+        if (isImmutable) {
+            return value;
+        }
+        Object[] captured = new Object[components.size() + 1];
+        captured[components.size()] = value;
+        boolean isShared = true;
+        for (int i = 0; i < components.size(); i++) {
+            Component component = components.get(i);
+            Object part = component.format.capture(component.of(value));
+            Object field = component.field(value);
+            if (part != field && !(component.field.getType().isPrimitive() && part.equals(field))) {
+                captured[i] = part;
+                isShared = false;
+            }
+        }
+        return isShared ? value : captured;
     }
 
     @Override

@@ -165,6 +165,16 @@ final class ScalarFormat<T> implements ValueFormat {
     }
 
     @Override
+    public boolean isImmutable() {
+        return type != byte[].class;
+    }
+
+    @Override
+    public Object capture(Object value) {
+        return value instanceof byte[] bytes ? bytes.clone() : value;
+    }
+
+    @Override
     public Schema schema() {
         boolean isBinary = type != String.class && type.getPackageName().equals("java.lang");
         return Schema.of(isBinary ? Schema.Kind.BINARY : Schema.Kind.TEXT, toString());

@@ -13,12 +13,16 @@ import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface: the simple name of its record, then that record. */
 final class SealedInterfaceFormat implements ValueFormat {
+    private record Captured(String name, Object content) {}
+
     private final Class<?> type;
+    private final boolean isImmutable;
     private final Map<String, ValueFormat> records = new TreeMap<>();
 
     SealedInterfaceFormat(Class<?> type, FormatResolver formats) {
         this.type = type;
         add(type, formats, new HashSet<>());
+        this.isImmutable = records.values().stream().allMatch(ValueFormat::isImmutable);
     }
 
     private void add(Class<?> some, FormatResolver formats, Set<Class<?>> seen) {
@@ -38,10 +42,13 @@ final class SealedInterfaceFormat implements ValueFormat {
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
-        String name = value.getClass().getSimpleName();
+        String name = value instanceof Captured captured
+                ? captured.name
+                : value.getClass().getSimpleName();
         ScalarFormat.writeText(out, name);
         // The compiler knows all records of a sealed interface.
-        requireNonNull(records.get(name), name).write(value, out);
+        requireNonNull(records.get(name), name)
+                .write(value instanceof Captured captured ? captured.content : value, out);
     }
 
     @Override
@@ -59,6 +66,18 @@ final class SealedInterfaceFormat implements ValueFormat {
     public int versionNeededBy(Object value) {
         String name = value.getClass().getSimpleName();
         return requireNonNull(records.get(name), name).versionNeededBy(value);
+    }
+
+    @Override
+    public boolean isImmutable() {
+        return isImmutable;
+    }
+
+    @Override
+    public Object capture(Object value) {
+        String name = value.getClass().getSimpleName();
+        Object content = requireNonNull(records.get(name), name).capture(value);
+        return content == value ? value : new Captured(name, content);
     }
 
     @Override

@@ -126,10 +126,18 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     }
 
     /**
-     * Returns the current state, quickly, because the next command waits for it. Later commands must not change it, so copy
-     * what they do change, into collections with the same order. It is also called once before the first command.
+     * Returns the current state itself. Do not copy it: the library copies what can change, before the next command. It is also called once
+     * before the first command.
      */
     protected abstract S state();
+
+    /**
+     * Returns true if nothing that {@link #state} returns ever changes, at any depth, as with persistent collections. A snapshot then takes no
+     * copy. If that is wrong, members get different states.
+     */
+    protected boolean stateNeedsNoCopy() {
+        return false;
+    }
 
     /**
      * Replaces the whole state with this one, which may be kept and changed. Its sets and maps have the order that they had in
@@ -291,7 +299,8 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     @Override
     public final Snapshot snapshot() {
         Codec<S> codec = states();
-        S state = FormatResolver.require(state(), "the result of state");
+        S live = FormatResolver.require(state(), "the result of state");
+        Object state = stateNeedsNoCopy() ? live : codec.capture(live);
         return new Snapshot() {
             @Override
             public void writeTo(OutputStream out) throws IOException {

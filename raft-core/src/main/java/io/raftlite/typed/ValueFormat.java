@@ -41,5 +41,14 @@ interface ValueFormat {
         return 1;
     }
 
+    /** Returns whether no value of the type can change. */
+    boolean isImmutable();
+
+    /**
+     * Returns a stand-in for a value, which later changes of that value do not reach. {@link #write} and {@link #isDefault} take it, in the
+     * formats of this type for every {@link EncodingPurpose}. It shares what cannot change, and runs no constructor of the program.
+     */
+    Object capture(Object value);
+
     Schema schema();
 }

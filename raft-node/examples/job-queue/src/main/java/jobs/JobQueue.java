@@ -84,7 +84,7 @@ public class JobQueue extends TypedMachine<JobQueue.Command, Optional<JobQueue.J
     }
 
     protected State state() {
-        return new State(new TreeSet<>(state.hidden()), new TreeSet<>(state.ready()), new TreeMap<>(state.outbox()));
+        return state;
     }
 
     protected void restore(State restored) {

@@ -56,7 +56,7 @@ public class Hotel extends TypedMachine<Hotel.Command, Integer, List<Hotel.Stay>
     }
 
     protected List<Stay> state() {
-        return List.copyOf(stays);
+        return stays;
     }
 
     protected void restore(List<Stay> state) {

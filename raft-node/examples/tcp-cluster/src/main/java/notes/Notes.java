@@ -20,7 +20,7 @@ public class Notes extends TypedMachine<Notes.Put, Integer, Map<String, String>>
 
     @Override
     protected Map<String, String> state() {
-        return new TreeMap<>(texts);
+        return texts;
     }
 
     @Override

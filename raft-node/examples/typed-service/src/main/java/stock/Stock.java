@@ -43,7 +43,7 @@ public class Stock extends TypedMachine<Stock.Command, Boolean, Map<String, Inte
     }
 
     protected Map<String, Integer> state() {
-        return new TreeMap<>(counts);
+        return counts;
     }
 
     protected void restore(Map<String, Integer> state) {

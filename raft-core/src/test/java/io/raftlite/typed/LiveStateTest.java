@@ -1,0 +1,139 @@
+package io.raftlite.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftlite.replica.Snapshot;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/** A snapshot shows the moment of its capture, although the machine has returned its live state. */
+class LiveStateTest {
+    private static final Adapter<AtomicLong, Long> COUNTER =
+            new Adapter<>(AtomicLong.class, Long.class, AtomicLong::get, AtomicLong::new);
+    private static final AtomicInteger constructed = new AtomicInteger();
+
+    private sealed interface Note {}
+
+    private record Lines(List<String> all) implements Note {
+        Lines {
+            constructed.incrementAndGet();
+        }
+    }
+
+    private record Guarded(List<String> all) implements Note {
+        @Override
+        public List<String> all() {
+            return List.copyOf(all);
+        }
+    }
+
+    private record State(
+            Map<String, Note> notes,
+            Optional<Set<String>> tags,
+            List<byte[]> blobs,
+            AtomicLong count,
+            List<String> last) {}
+
+    private static class Machine extends TypedMachine<String, String, State> {
+        private final List<String> lines = new ArrayList<>();
+        private final State state = new State(
+                new LinkedHashMap<>(),
+                Optional.of(new LinkedHashSet<>()),
+                List.of(new byte[1]),
+                new AtomicLong(),
+                Collections.unmodifiableList(lines));
+
+        Machine() {
+            super(COUNTER);
+            state.notes.put("guarded", new Guarded(lines));
+        }
+
+        @Override
+        protected String apply(String line) {
+            lines.add(line);
+            state.notes.put(line, new Lines(lines));
+            state.tags.orElseThrow().add(line);
+            state.blobs.get(0)[0]++;
+            state.count.incrementAndGet();
+            return line;
+        }
+
+        @Override
+        protected State state() {
+            return state;
+        }
+
+        @Override
+        protected void restore(State restored) {}
+    }
+
+    @Test
+    void both_encodings_have_the_bytes_of_the_captured_moment() throws IOException {
+        Machine machine = new Machine();
+        for (String line : List.of("z", "a", "m")) {
+            List<ByteBuffer> before = encodings(machine.state());
+            Snapshot snapshot = machine.snapshot();
+
+            machine.apply(line);
+
+            assertThat(encodings(snapshot)).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void snapshot_runs_no_constructor_of_the_program() throws IOException {
+        Machine machine = new Machine();
+        machine.apply("z");
+        int before = constructed.get();
+
+        assertThat(encodings(machine.snapshot())).isEqualTo(encodings(machine.state()));
+        assertThat(constructed).hasValue(before);
+    }
+
+    @Test
+    void record_that_cannot_change_is_shared() {
+        Note note = new Lines(List.of("z"));
+
+        assertThat(Codec.of(Note.class).capture(note)).isSameAs(note);
+    }
+
+    @Test
+    void machine_that_opts_out_gets_no_copy() throws IOException {
+        Machine machine = new Machine() {
+            @Override
+            protected boolean stateNeedsNoCopy() {
+                return true;
+            }
+        };
+        Snapshot snapshot = machine.snapshot();
+
+        machine.apply("z");
+
+        assertThat(encodings(snapshot)).isEqualTo(encodings(machine.state()));
+    }
+
+    private static List<ByteBuffer> encodings(State state) {
+        Codec<State> codec = Codec.of(State.class, COUNTER);
+        return List.of(codec.forSnapshots().encode(state), codec.encode(state));
+    }
+
+    private static List<ByteBuffer> encodings(Snapshot snapshot) throws IOException {
+        ByteArrayOutputStream ordered = new ByteArrayOutputStream();
+        ByteArrayOutputStream canonical = new ByteArrayOutputStream();
+        snapshot.writeTo(ordered);
+        snapshot.writeCanonicalTo(canonical);
+        return List.of(ByteBuffer.wrap(ordered.toByteArray()), ByteBuffer.wrap(canonical.toByteArray()));
+    }
+}
