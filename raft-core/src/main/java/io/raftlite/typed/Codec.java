@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The type is one of these, with components that are too:
  *
  * <ul>
- *   <li>a record, or a sealed interface whose implementations are records;
- *   <li>a number, a boolean, a character, a text, an enum or {@code byte[]};
+ *   <li>a record, or a sealed interface whose implementations are records, also a generic one;
+ *   <li>a number, a boolean, a character, a text, an enum or an array of a primitive type;
  *   <li>{@code BigDecimal}, {@code BigInteger}, {@code UUID} or {@code Currency};
  *   <li>{@code Instant}, {@code Duration}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime}, {@code YearMonth}, {@code
  *       OffsetDateTime} or {@code ZonedDateTime}, which is read as it was written, whatever the time-zone rules of the reader;
  *   <li>a class with an {@link Adapter};
- *   <li>an {@code Optional}, a {@code List}, a {@code Deque}, a {@code Set} or a {@code Map};
- *   <li>a {@code SortedSet}, {@code NavigableSet}, {@code SortedMap} or {@code NavigableMap} in the natural order.
+ *   <li>an {@code Optional}, a {@code List}, a {@code Deque}, a {@code Queue}, a {@code Collection}, a {@code Set} or a {@code Map};
+ *   <li>a {@code SortedSet}, {@code NavigableSet}, {@code SortedMap} or {@code NavigableMap} in the natural order;
+ *   <li>an {@code ArrayList}, {@code LinkedList}, {@code ArrayDeque} or {@code ConcurrentHashMap}, or the hash, linked, tree or enum form of a set
+ *       or map.
  * </ul>
  *
  * <p>Collections that were read may be changed. Sets and maps then have an order that depends only on their elements, unless

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,27 +38,6 @@ record CollectionFormat(
             Set.of(1).getClass(),
             Map.of().getClass(),
             Map.of(1, 1).getClass());
-
-    static CollectionFormat list(ValueFormat element) {
-        return new CollectionFormat(Schema.Kind.LIST, "List<" + element + ">", element, list -> true, all -> all);
-    }
-
-    @SuppressWarnings(
-            "JdkObsolete") // An ArrayDeque has no equals, so two records that were read from the same bytes would
-    // differ.
-    static CollectionFormat deque(ValueFormat element) {
-        return new CollectionFormat(
-                Schema.Kind.LIST, "Deque<" + element + ">", element, deque -> true, LinkedList::new);
-    }
-
-    static CollectionFormat set(ValueFormat element, CollectionOrder ordering) {
-        return new CollectionFormat(Schema.Kind.SET, ordering.name(), element, ordering::keepsOrder, ordering::set);
-    }
-
-    static CollectionFormat map(ValueFormat key, ValueFormat value, CollectionOrder ordering) {
-        return new CollectionFormat(
-                Schema.Kind.MAP, ordering.name(), new EntryFormat(key, value), ordering::keepsOrder, ordering::map);
-    }
 
     @Override
     public void write(Object value, DataOutputStream out) throws IOException {
@@ -141,6 +119,10 @@ record CollectionFormat(
 
     @Override
     public boolean isDefault(Object value) {
+        if (kind == Schema.Kind.LIST) {
+            // A priority queue must be refused even if it is empty, and so is not written.
+            var unused = keepsOrder.test(shape(value));
+        }
         return elements(value).isEmpty();
     }
 
@@ -163,7 +145,7 @@ record CollectionFormat(
         return name;
     }
 
-    private record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
+    record EntryFormat(ValueFormat key, ValueFormat value) implements ValueFormat {
         @Override
         public void write(Object entry, DataOutputStream out) throws IOException {
             Map.Entry<?, ?> pair = (Map.Entry<?, ?>) entry;

@@ -43,10 +43,6 @@ final class CollectionOrder {
         this.comparator = comparator(prototype);
     }
 
-    String name() {
-        return name;
-    }
-
     /**
      * Returns whether a set or map is written in its iteration order.
      *
@@ -57,7 +53,7 @@ final class CollectionOrder {
             return false;
         }
         checkSorting(shape);
-        return purpose == EncodingPurpose.SNAPSHOT && shape != CollectionShape.UNORDERED;
+        return purpose == EncodingPurpose.SNAPSHOT && shape.isOrdered();
     }
 
     /** Returns null for the natural order, and for a collection that is not sorted. */

@@ -8,24 +8,22 @@ import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
+import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the format of a type. */
 final class FormatResolver {
+    /** How often a generic type may be its own argument, as in a pair of pairs. */
+    private static final int MAX_NESTING = 8;
+
     /** The types that enclose the one being resolved, to detect a type that contains itself. */
-    private final List<Class<?>> enclosing = new ArrayList<>();
+    private final List<Type> enclosing = new ArrayList<>();
 
     private final EncodingPurpose purpose;
     private final Map<Class<?>, Adapter<?, ?>> adapters = new HashMap<>();
@@ -78,64 +76,45 @@ final class FormatResolver {
 
     /** @param prototype the value at this position in the state of a new machine; see {@link CollectionOrder} */
     ValueFormat of(Type type, @Nullable Object prototype) {
-        if (type instanceof WildcardType) {
-            return of(bound(type), prototype);
+        Class<?> raw = GenericTypes.raw(type);
+        if (type instanceof ParameterizedType whole) {
+            if (raw == Optional.class) {
+                return new OptionalFormat(of(whole.getActualTypeArguments()[0]));
+            }
+            if (CollectionTypes.isCollection(raw, adapters.containsKey(raw))) {
+                List<ValueFormat> arguments = Arrays.stream(whole.getActualTypeArguments())
+                        .map(this::of)
+                        .toList();
+                return CollectionTypes.format(whole, arguments, purpose, prototype);
+            }
         }
-        if (type instanceof Class<?> simple && adapters.containsKey(simple)) {
-            return ofClass(simple, null);
+        if (adapters.containsKey(raw)) {
+            return ofClass(type, null);
         }
         if (type == String.class && purpose == EncodingPurpose.SNAPSHOT) {
             return ScalarFormat.EXACT_TEXT;
         }
-        if (type instanceof Class<?> simple) {
-            return ScalarFormat.of(simple).orElseGet(() -> ofClass(simple, prototype));
-        }
-        if (type instanceof ParameterizedType whole) {
-            Type raw = whole.getRawType();
-            Type[] parts = whole.getActualTypeArguments();
-            if (raw == Optional.class) {
-                return new OptionalFormat(of(parts[0]));
-            }
-            if (raw == List.class) {
-                return CollectionFormat.list(of(parts[0]));
-            }
-            if (raw == Deque.class) {
-                return CollectionFormat.deque(of(parts[0]));
-            }
-            if (raw == Set.class || raw == SortedSet.class || raw == NavigableSet.class) {
-                ValueFormat element = of(parts[0]);
-                return CollectionFormat.set(element, ordering(whole, element.toString(), prototype));
-            }
-            if (raw == Map.class || raw == SortedMap.class || raw == NavigableMap.class) {
-                ValueFormat key = of(parts[0]);
-                ValueFormat value = of(parts[1]);
-                return CollectionFormat.map(key, value, ordering(whole, key + ", " + value, prototype));
-            }
-        }
-        throw unknown(type);
+        return ScalarFormat.of(raw).orElseGet(() -> ofClass(type, prototype));
     }
 
-    /** Kotlin declares its {@code Map<String, Int>} to Java as {@code Map<String, ? extends Integer>}. */
-    private static Type bound(Type type) {
-        return type instanceof WildcardType wildcard ? wildcard.getUpperBounds()[0] : type;
-    }
-
-    private CollectionOrder ordering(ParameterizedType type, String arguments, @Nullable Object prototype) {
-        Class<?> raw = (Class<?>) type.getRawType();
-        String name = raw.getSimpleName() + "<" + arguments + ">";
-        boolean isSorted = raw != Set.class && raw != Map.class;
-        Type key = bound(type.getActualTypeArguments()[0]);
-        if (isSorted && !(key instanceof Class<?> simple && Comparable.class.isAssignableFrom(simple))) {
-            throw new IllegalArgumentException("a " + name + " cannot be sorted when it is read, because "
-                    + key.getTypeName() + " is not Comparable: make it so, or declare a Set or Map");
+    /** Like {@link #of(Type, Object)}; an error names the component. */
+    ValueFormat ofComponent(String name, Type type, @Nullable Object prototype) {
+        try {
+            return of(type, prototype);
+        } catch (IllegalArgumentException refusal) {
+            throw new IllegalArgumentException(name + ": " + refusal.getMessage(), refusal);
         }
-        return new CollectionOrder(name, purpose, isSorted, prototype);
     }
 
-    private ValueFormat ofClass(Class<?> type, @Nullable Object prototype) {
-        if (enclosing.contains(type)) {
+    private ValueFormat ofClass(Type type, @Nullable Object prototype) {
+        Class<?> raw = GenericTypes.raw(type);
+        if (enclosing.contains(type)
+                || enclosing.stream()
+                                .filter(outer -> GenericTypes.raw(outer) == raw)
+                                .count()
+                        > MAX_NESTING) {
             throw new IllegalArgumentException(
-                    type.getSimpleName() + " contains itself, and so may be nested without end: write it as a list");
+                    raw.getSimpleName() + " contains itself, and so may be nested without end: write it as a list");
         }
         enclosing.add(type);
         ValueFormat format = ofParts(type, prototype);
@@ -143,22 +122,26 @@ final class FormatResolver {
         return format;
     }
 
-    private ValueFormat ofParts(Class<?> type, @Nullable Object prototype) {
+    private ValueFormat ofParts(Type declared, @Nullable Object prototype) {
+        Class<?> type = GenericTypes.raw(declared);
         Adapter<?, ?> adapter = adapters.get(type);
         if (adapter != null) {
             refuseSince(type);
             return new AdaptedFormat<>(adapter, of(adapter.storedType()));
         }
+        if (type.isArray() && type.getComponentType().isPrimitive()) {
+            return new ArrayFormat(type.getComponentType(), of(type.getComponentType()));
+        }
         if (type.isEnum()) {
             return ofEnum(type);
         }
         if (type.isRecord()) {
-            return new RecordFormat(type, this, prototype);
+            return new RecordFormat(declared, this, prototype);
         }
         if (type.isSealed() && type.isInterface()) {
-            return new SealedInterfaceFormat(type, this);
+            return new SealedInterfaceFormat(declared, this);
         }
-        throw unknown(type);
+        throw unknown(declared);
     }
 
     private ValueFormat ofEnum(Class<?> type) {
@@ -173,6 +156,11 @@ final class FormatResolver {
     }
 
     private static IllegalArgumentException unknown(Type type) {
+        if (type instanceof TypeVariable<?> variable) {
+            return new IllegalArgumentException(
+                    "the type variable " + variable + " of " + variable.getGenericDeclaration()
+                            + " cannot be turned into bytes: name its argument, in a subclass or in the component that has this type");
+        }
         return new IllegalArgumentException(
                 type.getTypeName()
                         + " cannot be turned into bytes: use records, sealed interfaces of records, and the types that Codec names, or give it an Adapter");

@@ -10,6 +10,7 @@ import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -39,8 +40,8 @@ final class RecordFormat implements ValueFormat {
     private final List<Component> components = new ArrayList<>();
     private final boolean isImmutable;
 
-    RecordFormat(Class<?> type, FormatResolver formats, @Nullable Object prototype) {
-        this.type = type;
+    RecordFormat(Type declared, FormatResolver formats, @Nullable Object prototype) {
+        this.type = GenericTypes.raw(declared);
         this.since = formats.since(type, type.getSimpleName());
         RecordComponent[] all = type.getRecordComponents();
         if (all.length > MAX_COMPONENTS) {
@@ -60,7 +61,11 @@ final class RecordFormat implements ValueFormat {
                 Object part = prototype == null ? null : call(() -> accessor.invoke(prototype));
                 String name = type.getSimpleName() + "." + one.getName();
                 components.add(new Component(
-                        name, accessor, field, formats.of(one.getGenericType(), part), formats.since(one, name)));
+                        name,
+                        accessor,
+                        field,
+                        formats.ofComponent(name, GenericTypes.resolve(one.getGenericType(), declared), part),
+                        formats.since(one, name)));
             }
         } catch (NoSuchMethodException | NoSuchFieldException impossible) {
             throw new IllegalStateException("every record has this constructor, and these fields", impossible);

@@ -6,6 +6,7 @@ import io.raftlite.version.Schema;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -19,21 +20,23 @@ final class SealedInterfaceFormat implements ValueFormat {
     private final boolean isImmutable;
     private final Map<String, ValueFormat> records = new TreeMap<>();
 
-    SealedInterfaceFormat(Class<?> type, FormatResolver formats) {
-        this.type = type;
-        add(type, formats, new HashSet<>());
+    SealedInterfaceFormat(Type declared, FormatResolver formats) {
+        this.type = GenericTypes.raw(declared);
+        add(declared, formats, new HashSet<>());
         this.isImmutable = records.values().stream().allMatch(ValueFormat::isImmutable);
     }
 
-    private void add(Class<?> some, FormatResolver formats, Set<Class<?>> seen) {
+    private void add(Type parent, FormatResolver formats, Set<Class<?>> seen) {
+        Class<?> some = GenericTypes.raw(parent);
         FormatResolver.refuseSince(some);
         for (Class<?> one : some.getPermittedSubclasses()) {
+            Type subtype = GenericTypes.subtype(one, parent);
             if (one.isInterface() && one.isSealed()) {
-                add(one, formats, seen);
+                add(subtype, formats, seen);
             } else if (!one.isRecord()) {
                 throw new IllegalArgumentException(one.getName() + " must be a record, because it is a "
                         + type.getSimpleName() + " that is turned into bytes");
-            } else if (seen.add(one) && records.put(one.getSimpleName(), formats.of(one)) != null) {
+            } else if (seen.add(one) && records.put(one.getSimpleName(), formats.of(subtype)) != null) {
                 throw new IllegalArgumentException(
                         type.getSimpleName() + " has two records with the name " + one.getSimpleName());
             }

@@ -64,15 +64,15 @@ public abstract class TypedMachine<C, R, S> implements StateMachine {
     }
 
     private static Type[] types(Class<?> machine) {
-        Class<?> last = machine;
-        while (last.getSuperclass() != TypedMachine.class) {
-            last = last.getSuperclass();
+        Type last = machine;
+        while (GenericTypes.raw(last) != TypedMachine.class) {
+            last = GenericTypes.resolve(GenericTypes.raw(last).getGenericSuperclass(), last);
         }
-        if (last.getGenericSuperclass() instanceof ParameterizedType named) {
+        if (last instanceof ParameterizedType named) {
             return named.getActualTypeArguments();
         }
         throw new IllegalArgumentException(
-                last.getName() + " must name its types: extends TypedMachine<Add, Long, Long>");
+                machine.getName() + " must name its types: extends TypedMachine<Add, Long, Long>");
     }
 
     /**

@@ -138,6 +138,7 @@ final class ImportRulesTest {
                     "java.util.stream.IntStream",
                     "java.math",
                     "java.time",
+                    "java.util.concurrent.ConcurrentHashMap",
                     "java.util.concurrent.CopyOnWriteArraySet",
                     REPLICA,
                     TYPED)));
