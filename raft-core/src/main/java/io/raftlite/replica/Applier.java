@@ -45,6 +45,10 @@ final class Applier {
     private long appliedIndex;
     private long timeMillis;
     private boolean failed;
+    private boolean hidesCommands = true;
+
+    /** The entry whose command or migration the state machine has begun, and has not completed. */
+    private volatile @Nullable Entry running;
 
     Applier(StateMachine machine) {
         this(machine, Optional.empty(), () -> 0, SessionMemory.UNLIMITED);
@@ -63,6 +67,16 @@ final class Applier {
     /** Call it before the applier gets any work. */
     void observeWith(ApplyObserver ofMember) {
         observer = ofMember;
+    }
+
+    /** Sets whether a failure has only the size of its command. Call it before the applier gets any work. */
+    void hideCommands(boolean hides) {
+        hidesCommands = hides;
+    }
+
+    /** Returns the entry on which the state machine works. Thread-safe. */
+    Optional<Entry> running() {
+        return Optional.ofNullable(running);
     }
 
     /** See {@link ApplyObserver#heldUntil}. */
@@ -108,8 +122,7 @@ final class Applier {
                     results.fail(future, rejected);
                 }
             } catch (IllegalArgumentException | BufferUnderflowException unreadable) {
-                failed = true;
-                throw new ApplyFailedException(entry.id(), unreadable);
+                throw fail(entry.id(), unreadable);
             }
             appliedIndex = entry.index();
             if (results.areLarge() || i == entries.size() - 1) {
@@ -138,8 +151,7 @@ final class Applier {
         try {
             observer.reached(last.index(), version.risenTo() != VersionEntry.NONE);
         } catch (RuntimeException refused) {
-            failed = true;
-            throw new ApplyFailedException(last, refused);
+            throw fail(last, refused);
         }
     }
 
@@ -147,8 +159,7 @@ final class Applier {
         try {
             database.ifPresent(action);
         } catch (RuntimeException | Error cause) {
-            failed = true;
-            throw new ApplyFailedException(at, cause);
+            throw fail(at, cause);
         }
     }
 
@@ -163,6 +174,14 @@ final class Applier {
 
     boolean hasDatabase() {
         return database.isPresent();
+    }
+
+    private ApplyFailedException fail(EntryId at, Throwable cause) {
+        failed = true;
+        String suffix = running()
+                .map(entry -> "; it was applying " + CommitLogger.text(entry, machine, hidesCommands))
+                .orElse("");
+        return new ApplyFailedException(at, cause, suffix);
     }
 
     private void requireNotFailed(EntryId next) {
@@ -203,12 +222,13 @@ final class Applier {
     private void migrate(Entry entry, int to) {
         try {
             if (version.risesWith(to)) {
+                running = entry;
                 machine.migrate(new ApplyContext(entry.index(), entry.timeMillis(), to));
+                running = null;
                 version.rose(to);
             }
         } catch (RuntimeException | Error cause) {
-            failed = true;
-            throw new ApplyFailedException(entry.id(), cause);
+            throw fail(entry.id(), cause);
         }
     }
 
@@ -279,10 +299,12 @@ final class Applier {
 
     private ByteBuffer run(Entry entry, ByteBuffer command) {
         try {
+            running = entry;
             // The state machine gets a slice, because a session's numbers or a key may precede the command in the
             // entry.
             ByteBuffer result = Objects.requireNonNull(
                     machine.apply(context(entry.index()), command.slice()), "apply returned null");
+            running = null;
             version.appliedCommand();
             observer.applied(entry, command, result);
             if (restoreIndex.getAsLong() == entry.index()) {
@@ -291,8 +313,7 @@ final class Applier {
             }
             return result;
         } catch (RuntimeException | Error cause) {
-            failed = true;
-            throw new ApplyFailedException(entry.id(), cause);
+            throw fail(entry.id(), cause);
         }
     }
 
@@ -304,8 +325,7 @@ final class Applier {
                     .map(timer -> new ScheduledCommand<>(
                             timer.deadlineMillis(), ByteBuffer.wrap(StoredResult.copy(timer.command()))));
         } catch (RuntimeException | Error cause) {
-            failed = true;
-            throw new ApplyFailedException(last, cause);
+            throw fail(last, cause);
         }
     }
 
@@ -421,8 +441,7 @@ final class Applier {
             timeMillis = snapshot.timeMillis();
             machine.restore(context(snapshot.index()), in);
         } catch (IOException | RuntimeException | Error cause) {
-            failed = true;
-            throw new ApplyFailedException(snapshot.last(), cause);
+            throw fail(snapshot.last(), cause);
         }
         appliedIndex = snapshot.index();
         observer.restored(appliedIndex);
@@ -452,7 +471,11 @@ final class Applier {
         private static final long serialVersionUID = 1L;
 
         ApplyFailedException(EntryId entry, Throwable cause) {
-            super("the state machine failed at " + entry + ": " + cause, cause);
+            this(entry, cause, "");
+        }
+
+        private ApplyFailedException(EntryId entry, Throwable cause, String suffix) {
+            super("the state machine failed at " + entry + ": " + cause + suffix, cause);
         }
     }
 }

@@ -146,14 +146,18 @@ final class CommitLogger {
      * refuses it, with index and cause.
      */
     String text(Entry entry) {
+        return text(entry, machine, hidesCommands);
+    }
+
+    static String text(Entry entry, StateMachine machine, boolean hidesCommands) {
         try {
-            return readableText(entry);
+            return readableText(entry, machine, hidesCommands);
         } catch (IllegalArgumentException | BufferUnderflowException unreadable) {
             return "(" + entry.payload().remaining() + " bytes that are no " + entry.type() + ")";
         }
     }
 
-    private String readableText(Entry entry) {
+    private static String readableText(Entry entry, StateMachine machine, boolean hidesCommands) {
         if (VersionEntry.versionOf(entry) != VersionEntry.NONE) {
             return "(version " + VersionEntry.versionOf(entry) + ")";
         }
@@ -176,10 +180,10 @@ final class CommitLogger {
         if (hidesCommands || (logger.isErrorEnabled() && !logger.isErrorEnabled(TEXT))) {
             return "(" + bytes + " bytes)";
         }
-        return description(payload).orElseGet(() -> asText(payload));
+        return description(machine, payload).orElseGet(() -> asText(payload));
     }
 
-    private Optional<String> description(ByteBuffer command) {
+    private static Optional<String> description(StateMachine machine, ByteBuffer command) {
         try {
             return machine.describeForLog(command.slice().asReadOnlyBuffer())
                     .map(text -> text.length() <= MAX_DESCRIPTION ? onOneLine(text) : cut(text, MAX_DESCRIPTION));

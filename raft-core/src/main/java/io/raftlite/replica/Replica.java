@@ -19,6 +19,7 @@ import io.raftlite.Stall;
 import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.version.ApplyObserver;
+import io.raftlite.version.RunningEntry;
 import io.raftlite.version.Schema;
 import io.raftlite.version.VersionEntry;
 import io.raftlite.version.VersionPoll;
@@ -173,6 +174,7 @@ public final class Replica {
         this.memory = options.memory();
         this.applier = new Applier(machine, options.database(), options.restoreIndex(), memory);
         applier.observeWith(observer);
+        applier.hideCommands(config.hidesCommands());
         this.config = config;
         this.raft = new Raft(config, recovered, transport, clock, lines::takeLine);
         this.clock = clock;
@@ -245,6 +247,7 @@ public final class Replica {
      * Both throw what would halt a replica.
      */
     public static Consumer<Entry> dryRun(
+            RaftConfig config,
             StateMachine machine,
             LongSupplier restoreIndex,
             ApplyObserver observer,
@@ -252,6 +255,7 @@ public final class Replica {
             InputStream content) {
         Applier applier = new Applier(machine, Optional.empty(), restoreIndex, SessionMemory.UNLIMITED);
         applier.observeWith(observer);
+        applier.hideCommands(config.hidesCommands());
         if (base.index() > 0) {
             var unused = applier.restore(base, content);
         }
@@ -822,6 +826,11 @@ public final class Replica {
     /** Returns whether the state machine works on a query, as far as this thread knows. */
     public boolean isQuerying() {
         return halted == null && queue.isQuerying();
+    }
+
+    /** For this library only: describes the entry that the state machine is applying. Thread-safe. */
+    public Optional<RunningEntry> runningEntry() {
+        return applier.running().map(entry -> new RunningEntry(entry.index(), commits.text(entry)));
     }
 
     /** See {@link Raft#stalls}. */

@@ -67,6 +67,7 @@ public record StartCheck(Optional<StateMachine> machine) {
         RaftConfig member = RaftConfig.builder(data.birth().self(), data.birth().cluster())
                 .name(config.name())
                 .incarnation(data.incarnation())
+                .hidesCommands(config.settings().hidesCommands())
                 .build();
         ProgramGuard guard = new ProgramGuard(start, member, data.state().orElseThrow(), false);
         guard.ignore(NodeStateMachine::isReserved);
@@ -76,7 +77,7 @@ public record StartCheck(Optional<StateMachine> machine) {
         RestorableMachine restorable =
                 new RestorableMachine(config.name(), machine.get(), config.spoolDirectory(), false);
         try (InputStream content = data.baseContent()) {
-            Consumer<Entry> applier = Replica.dryRun(restorable, restorable::restoreIndex, guard, base, content);
+            Consumer<Entry> applier = Replica.dryRun(member, restorable, restorable::restoreIndex, guard, base, content);
             data.forEachEntry(entry -> {
                 if (entry.index() > base.index()) {
                     applier.accept(entry);

@@ -186,6 +186,7 @@ public final class Engine implements ReplicaInternals {
 
     private void start(boolean isOnlyFounder) {
         replica.pollVersionsWith(versions);
+        meters.slowness().nameEntriesWith(replica::runningEntry);
         bootstrap.start(member.bootstrap());
         member.guard().ignore(NodeStateMachine::isReserved);
         replica.useBackupIndex(machine.restorable()::backupIndex);

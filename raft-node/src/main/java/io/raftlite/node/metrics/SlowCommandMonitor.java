@@ -3,6 +3,7 @@ package io.raftlite.node.metrics;
 import io.raftlite.Configuration;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.version.RunningEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class SlowCommandMonitor {
     private final Supplier<String> machineLoad;
     private volatile Optional<Explanation> lastExplanation = Optional.empty();
     private BooleanSupplier mayLog = () -> true;
+    private Supplier<Optional<RunningEntry>> running = Optional::empty;
     private long sampledNanos;
     private long sampledMillis;
 
@@ -81,6 +83,11 @@ public final class SlowCommandMonitor {
     /** Sets the rate limit that decides whether an explanation is also logged. Call it before the event loop runs. */
     public void limitLog(BooleanSupplier limit) {
         mayLog = limit;
+    }
+
+    /** Sets what describes the entry that the state machine is applying. Call it before the event loop runs. */
+    public void nameEntriesWith(Supplier<Optional<RunningEntry>> ofReplica) {
+        running = ofReplica;
     }
 
     /** Returns the explanation, if commands were slow within the last minute. */
@@ -153,6 +160,7 @@ public final class SlowCommandMonitor {
             report(
                     "a committed entry waits " + millis(waitNanos) + " for the state machine, which has "
                             + (status.commitIndex() - status.appliedIndex()) + " to apply",
+                    running,
                     nowNanos);
         }
     }
@@ -172,11 +180,19 @@ public final class SlowCommandMonitor {
     }
 
     private void report(String sentence, long nowNanos) {
+        report(sentence, Optional::empty, nowNanos);
+    }
+
+    /** Only the log names the entry, because a client that may read the status need not be allowed to read commands. */
+    private void report(String sentence, Supplier<Optional<RunningEntry>> cause, long nowNanos) {
         if (explanation(nowNanos).isEmpty()) {
             String whole = sentence + machineLoad.get();
             lastExplanation = Optional.of(new Explanation(whole, nowNanos));
-            if (mayLog.getAsBoolean()) {
-                logger.warn("{} [STATE] commands are slow: {}", name, whole);
+            if (mayLog.getAsBoolean() && logger.isWarnEnabled()) {
+                String suffix = cause.get()
+                        .map(entry -> "; it is applying index=" + entry.index() + " " + entry.text())
+                        .orElse("");
+                logger.warn("{} [STATE] commands are slow: {}{}", name, whole, suffix);
             }
         }
     }

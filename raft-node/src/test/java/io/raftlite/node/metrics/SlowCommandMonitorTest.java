@@ -2,13 +2,22 @@ package io.raftlite.node.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftlite.Configuration;
 import io.raftlite.EntryId;
 import io.raftlite.NodeId;
 import io.raftlite.Status;
+import io.raftlite.version.RunningEntry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class SlowCommandMonitorTest {
     private static final NodeId A = NodeId.of("A");
@@ -144,5 +153,30 @@ class SlowCommandMonitorTest {
         meters.afterStep(later, 62_000 * MILLI);
         assertThat(slowness.explanation(62_000 * MILLI).orElse("")).contains("B (silent for 60000 ms)");
         assertThat(slowness.explanation(122_000 * MILLI)).isEmpty();
+    }
+
+    @Test
+    @Tag("jvm")
+    void the_running_command_is_described_once_and_only_in_the_log() {
+        AtomicInteger descriptions = new AtomicInteger();
+        slowness.nameEntriesWith(() -> Optional.of(new RunningEntry(5, "Order " + descriptions.incrementAndGet())));
+        Logger logger = (Logger) LoggerFactory.getLogger(SlowCommandMonitor.class);
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.WARN);
+        try {
+            for (long millis : List.of(1L, 700L, 800L)) {
+                slowness.applying(leader(9, 9, 9, 4), millis * MILLI, millis * MILLI);
+            }
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list.get(0).getFormattedMessage()).endsWith("5 to apply; it is applying index=5 Order 1");
+        assertThat(descriptions).hasValue(1);
+        assertThat(slowness.latest()).endsWith("5 to apply");
     }
 }
