@@ -118,7 +118,8 @@ public final class RaftNode implements ServedNode, AutoCloseable {
 
     /**
      * Like {@link #check(NodeConfig)}, and also checks that the program knows the versions in the snapshot and the log, and would not
-     * misread them. A machine in memory then reads the snapshot and applies the log, on this thread. A database is not opened.
+     * misread them. A machine in memory then reads the snapshot, applies the log, and migrates to its latest version, on this thread.
+     * A database is not opened.
      *
      * @param machine a new one, which must not be used for a node afterwards
      */

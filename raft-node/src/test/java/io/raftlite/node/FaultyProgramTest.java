@@ -47,4 +47,20 @@ class FaultyProgramTest {
             assertThatThrownBy(() -> node.stopped().get(1, MINUTES)).hasMessageContaining("was applying (version 3)");
         }
     }
+
+    @Test
+    void check_tries_each_pending_migration() throws Exception {
+        order(new Shop(1, pieces -> 0));
+
+        RaftNode.check(config().build(), new Shop(2, pieces -> 0));
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(3, pieces -> 0)))
+                .hasMessageContaining("the migration to version 3 fails")
+                .hasRootCauseInstanceOf(ArithmeticException.class);
+    }
+
+    private void order(Shop shop) throws Exception {
+        try (RaftNode node = RaftNode.start(config().build(), shop)) {
+            node.submit(shop, new Shop.Order(1)).get(1, MINUTES);
+        }
+    }
 }

@@ -11,6 +11,7 @@ import io.raftlite.node.backup.RestorableMachine;
 import io.raftlite.node.kv.CommandKind;
 import io.raftlite.node.state.KnownVersions;
 import io.raftlite.node.storage.OfflineData;
+import io.raftlite.replica.ApplyContext;
 import io.raftlite.replica.DurableStateMachine;
 import io.raftlite.replica.Replica;
 import io.raftlite.replica.StateMachine;
@@ -20,6 +21,7 @@ import io.raftlite.version.VersionEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -51,8 +53,8 @@ public record StartCheck(Optional<StateMachine> machine) {
     }
 
     /**
-     * Compares the program with its last release. A machine in memory then reads the snapshot and applies the log; a database would be changed
-     * by that.
+     * Compares the program with its last release. A machine in memory then reads the snapshot, applies the log, and runs the pending
+     * migrations; a database would be changed by that.
      */
     void replay(NodeConfig config, OfflineData data) throws IOException, NodeException {
         if (machine.isEmpty()) {
@@ -77,16 +79,37 @@ public record StartCheck(Optional<StateMachine> machine) {
         RestorableMachine restorable =
                 new RestorableMachine(config.name(), machine.get(), config.spoolDirectory(), false);
         try (InputStream content = data.baseContent()) {
-            Consumer<Entry> applier = Replica.dryRun(member, restorable, restorable::restoreIndex, guard, base, content);
+            Consumer<Entry> applier =
+                    Replica.dryRun(member, restorable, restorable::restoreIndex, guard, base, content);
+            AtomicLong timeMillis = new AtomicLong(base.timeMillis());
             data.forEachEntry(entry -> {
                 if (entry.index() > base.index()) {
                     applier.accept(entry);
+                    timeMillis.set(entry.timeMillis());
                 }
             });
+            tryMigrations(machine.get(), program, data, timeMillis.get());
         } catch (RuntimeException halt) {
             throw new IOException("the node would halt: " + halt.getMessage(), halt);
         } finally {
             restorable.close();
+        }
+    }
+
+    /** Migrates as if the group rose to the latest version right after the last entry. */
+    private static void tryMigrations(StateMachine replayed, Program program, OfflineData data, long timeMillis)
+            throws IOException {
+        int inForce = data.versions().stream().reduce(program.existing(), Math::max);
+        long index = data.state().orElseThrow().lastIndex();
+        for (int from = inForce; from < program.latest(); from++) {
+            try {
+                replayed.migrate(new ApplyContext(++index, timeMillis, from + 1));
+            } catch (RuntimeException | Error failure) {
+                throw new IOException(
+                        "the migration to version " + (from + 1) + " fails on this data, so the rise would halt every"
+                                + " member: " + failure + ". The data is intact; correct the migration",
+                        failure);
+            }
         }
     }
 }
