@@ -10,6 +10,7 @@ import io.raftlite.Status;
 import io.raftlite.Transport;
 import io.raftlite.bootstrap.MemberBootstrap;
 import io.raftlite.replica.Replica;
+import io.raftlite.replica.Snapshot;
 import io.raftlite.replica.SnapshotFetcher;
 import io.raftlite.replica.StateMachine;
 import io.raftlite.replica.Versions;
@@ -18,6 +19,7 @@ import io.raftlite.version.Program;
 import io.raftlite.version.ProgramGuard;
 import io.raftlite.version.Schema;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
@@ -54,6 +56,7 @@ public final class MemberAssembly {
     public record Threads(ReplicaLoop loop, Executor applier, Executor completer, Clock clock) {}
 
     private final ReplicaLoop loop;
+    private final Executor applier;
     private final long incarnation;
     private final Replica replica;
     private final MemberBootstrap bootstrap;
@@ -74,6 +77,7 @@ public final class MemberAssembly {
         MemberStorage storage = parts.storage;
         RaftConfig config = parts.settings;
         this.loop = threads.loop;
+        this.applier = threads.applier;
         this.incarnation = config.incarnation();
         RecoveredState recovered = storage.recovered();
         this.guard = new ProgramGuard(
@@ -121,7 +125,17 @@ public final class MemberAssembly {
                 schema,
                 declared.map(Versions::existing).orElse(0),
                 declared.map(Versions::latest).orElse(0),
-                acceptsChanges);
+                acceptsChanges || Boolean.getBoolean(Program.ACCEPT_PROPERTY),
+                machine instanceof TypedMachine ? Optional.of(out -> writeState(machine, out)) : Optional.empty());
+    }
+
+    private static void writeState(StateMachine machine, OutputStream out) throws IOException {
+        Snapshot state = machine.snapshot();
+        try {
+            state.writeCanonicalTo(out);
+        } finally {
+            state.release();
+        }
     }
 
     private MemberBootstrap.Effects effectsOn(MemberStorage storage) {
@@ -170,6 +184,13 @@ public final class MemberAssembly {
         bootstrap.follow(status);
         if (!replica.snapshotFailure().equals(snapshotFailure)) {
             snapshotFailure = replica.snapshotFailure();
+        }
+    }
+
+    /** Called after a graceful stop of the replica. The owner's limited wait for the state machine includes this last task. */
+    void stopped() {
+        if (guard.digestsState()) {
+            applier.execute(guard::digestFinalState);
         }
     }
 

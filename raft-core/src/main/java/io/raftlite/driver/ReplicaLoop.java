@@ -311,6 +311,9 @@ public abstract class ReplicaLoop implements Executor {
             refuseRequests();
             // The last published status may still say that this node leads.
             publish(driven.status());
+            if (failure == null && member != null) {
+                member.stopped();
+            }
         } finally {
             hasEnded = true;
             ended();

@@ -178,6 +178,7 @@ final class Applier {
 
     private ApplyFailedException fail(EntryId at, Throwable cause) {
         failed = true;
+        observer.failed();
         String suffix = running()
                 .map(entry -> "; it was applying " + CommitLogger.text(entry, machine, hidesCommands))
                 .orElse("");
@@ -226,6 +227,7 @@ final class Applier {
                 machine.migrate(new ApplyContext(entry.index(), entry.timeMillis(), to));
                 running = null;
                 version.rose(to);
+                observer.migrated(entry);
             }
         } catch (RuntimeException | Error cause) {
             throw fail(entry.id(), cause);

@@ -15,6 +15,12 @@ public interface ApplyObserver {
     /** Takes the result of a command, and leaves the positions of both. */
     default void applied(Entry entry, ByteBuffer command, ByteBuffer result) {}
 
+    /** Called after the migration at the entry of a rise. */
+    default void migrated(Entry entry) {}
+
+    /** Called when the replica must halt. The state may have half of a command. */
+    default void failed() {}
+
     /** Called after each batch of entries, and after each snapshot that has replaced the state. */
     default void reached(long index, boolean hasRisen) {}
 

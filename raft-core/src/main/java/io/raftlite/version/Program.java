@@ -9,11 +9,16 @@ import java.util.Optional;
  *
  * @param existing with {@code latest}, its declared versions; 0 if it declares none
  * @param acceptsChanges whether it starts although it reads the data otherwise than the last release
+ * @param state empty for a machine on bytes, whose snapshot may change its format with any release
  */
-public record Program(Schema schema, int existing, int latest, boolean acceptsChanges) {
+public record Program(
+        Schema schema, int existing, int latest, boolean acceptsChanges, Optional<StateDigest.Source> state) {
+    /** The system property with which an operator sets {@link #acceptsChanges}. */
+    public static final String ACCEPT_PROPERTY = "raftlite.acceptChangedProgram";
+
     /** The end of each refusal. */
-    public static final String OVERRIDE =
-            "If the change is intended, start each member once with acceptChangedProgram(true)";
+    public static final String OVERRIDE = "If the change is intended, start each member once with -D" + ACCEPT_PROPERTY
+            + "=true, or with acceptChangedProgram(true)";
 
     /** Throws, saying what to do, if this release would misread the data. It changes nothing. */
     public void requireReads(ProgramStore store) throws IOException {

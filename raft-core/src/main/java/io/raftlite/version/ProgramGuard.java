@@ -6,7 +6,6 @@ import io.raftlite.RaftConfig;
 import io.raftlite.RecoveredState;
 import io.raftlite.SnapshotMeta;
 import io.raftlite.version.RunRecord.Mark;
-import io.raftlite.version.RunRecord.Results;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -19,8 +18,11 @@ import org.slf4j.LoggerFactory;
  * Compares the replay of a member's log with its last run, and maintains its {@link ProgramStore}.
  *
  * <pre>
- *   snapshot ─► replay up to the last command of the last run ─► the same checksum? ─► store this release ─► … ─► store this run
+ *   snapshot ─► replay up to the end of the last run ─► the same results and state? ─► store this release ─► … ─► store this run
  * </pre>
+ *
+ * <p>A program with versions halts at another state if its latest version has grown, or if its results differ too. Without a {@link
+ * StateDigest}, it halts at other results. Every other difference is a warning: the text of a result may depend on the JVM.
  *
  * <p>Nothing is stored before the replay has passed, so a release that fails leaves the records of its predecessor.
  */
@@ -60,6 +62,17 @@ public final class ProgramGuard implements ApplyObserver {
         }
     }
 
+    private enum Phase {
+        /** The replay has not reached the end of the last run. Nothing is stored. */
+        REPLAYING,
+        /** This run replaces the last one. */
+        RECORDING,
+        /** This run differs, and the last one stays stored until a snapshot, so that a restart warns again and a rollback does not. */
+        KEEPING_LAST_RUN,
+        /** The replay was refused, or the state machine has failed. */
+        FAILED
+    }
+
     private static final Logger logger = LoggerFactory.getLogger(ProgramGuard.class);
 
     private final String name;
@@ -70,15 +83,23 @@ public final class ProgramGuard implements ApplyObserver {
     private final boolean sumsResults;
     private final ResultChecksum checksum;
     private final long baseIndex;
+    private final long endIndex;
     private final long heldUntil;
     private final boolean isRollback;
     private Predicate<ByteBuffer> isIgnored = command -> false;
 
-    /** The results of the last run, until the replay has reached or skipped their end. */
-    private @Nullable Results expected;
+    /** The last run, if the replay of this log leads to its end. */
+    private final Optional<RunRecord> expected;
 
-    /** Whether the last run stays stored although this one differs, so that a restart warns again and a rollback does not. */
-    private boolean keepsLastRun;
+    // Used on the applier's thread.
+    private Phase phase;
+    private boolean isRisen;
+
+    /** The last command or rise since a snapshot has replaced the state. */
+    private EntryId lastChange = EntryId.ZERO;
+
+    /** The digest of the present state, if it was computed. */
+    private Optional<StateDigest> digest = Optional.empty();
 
     /** What a shutdown stores; null until the replay has passed. */
     private volatile @Nullable RunRecord run;
@@ -88,7 +109,7 @@ public final class ProgramGuard implements ApplyObserver {
     // Guarded by this.
     private boolean isRecordStored;
     private Optional<RunRecord> storedRun;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /** @param hasDatabase whether the state is in a database, which replays no command */
     public ProgramGuard(Start start, RaftConfig config, RecoveredState log, boolean hasDatabase) {
@@ -104,21 +125,22 @@ public final class ProgramGuard implements ApplyObserver {
                 program.schema(), program.existing(), founds ? program.latest() : start.before.foundedWith());
         this.isRecordStored = record.equals(start.before);
 
-        Optional<Results> last = start.lastRun
+        Optional<RunRecord> last = start.lastRun
                 .filter(before -> sumsResults && before.owner().equals(owner))
-                .map(RunRecord::results)
-                .filter(results -> hasEntry(log, results.last()));
-        Optional<Mark> atBase = last.flatMap(results -> results.marks().stream()
+                .filter(before -> hasEntry(log, before.end()));
+        Optional<Mark> atBase = last.flatMap(before -> before.results().marks().stream()
                 .filter(mark -> mark.index() == log.base().index())
                 .findAny());
         this.checksum = new ResultChecksum(atBase.orElse(new Mark(baseIndex, 0)));
-        this.expected = atBase.isPresent() ? last.orElseThrow() : null;
+        this.expected = atBase.isPresent() ? last : Optional.empty();
+        this.phase = expected.isPresent() ? Phase.REPLAYING : Phase.RECORDING;
+        this.endIndex = expected.map(before -> before.end().index()).orElse(0L);
         // The release that is rolled back may be the faulty one, so its results must not keep its predecessor from
         // starting.
         this.isRollback =
                 program.latest() < start.lastRun.map(RunRecord::latest).orElse(0);
         boolean refuses = program.latest() > 0 && !isRollback && !program.acceptsChanges();
-        this.heldUntil = refuses && expected != null ? expected.last().index() : 0;
+        this.heldUntil = refuses ? endIndex : 0;
         if (founds) {
             store(false);
         }
@@ -183,23 +205,68 @@ public final class ProgramGuard implements ApplyObserver {
     public void applied(Entry entry, ByteBuffer command, ByteBuffer result) {
         if (sumsResults && !isIgnored.test(command)) {
             checksum.add(entry, result);
+        }
+        changed(entry);
+    }
+
+    @Override
+    public void migrated(Entry entry) {
+        isRisen = true;
+        changed(entry);
+    }
+
+    private void changed(Entry entry) {
+        if (sumsResults) {
+            lastChange = entry.id();
+            digest = Optional.empty();
             compareAt(entry.index());
         }
     }
 
-    private void compareAt(long index) {
-        if (expected == null || index < expected.last().index()) {
-            return;
-        }
-        if (checksum.results().sum() != expected.sum()) {
-            differs("the replay of the entries " + (baseIndex + 1) + " to "
-                    + expected.last().index() + " gives other results than the last run");
-        }
-        expected = null;
+    @Override
+    public void failed() {
+        phase = Phase.FAILED;
     }
 
-    private void differs(String fact) {
-        if (heldUntil > 0) {
+    private void compareAt(long index) {
+        if (phase != Phase.REPLAYING || index < endIndex) {
+            return;
+        }
+        RunRecord last = expected.orElseThrow();
+        boolean resultsDiffer = checksum.results().sum() != last.results().sum();
+        Optional<StateDigest> before = last.state()
+                .filter(state -> state.last().equals(lastChange) && stateType().keepsBytesOf(state.type()));
+        digest = before.isPresent() ? computeDigest() : Optional.empty();
+        phase = Phase.RECORDING;
+        if (digest.isPresent() && digest.get().sum() != before.orElseThrow().sum()) {
+            differs(
+                    resultsDiffer ? "other results and another state" : "another state",
+                    resultsDiffer || program.latest() > last.latest());
+        } else if (resultsDiffer) {
+            differs("other results", digest.isEmpty());
+        }
+    }
+
+    private Schema stateType() {
+        return program.schema().typeOf("the state");
+    }
+
+    /** A state that cannot be written stops neither a start nor a shutdown. Writing changes nothing, even if the heap is too small. */
+    private Optional<StateDigest> computeDigest() {
+        if (program.state().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(StateDigest.of(lastChange, stateType(), program.state().get()));
+        } catch (IOException | RuntimeException | Error failure) {
+            logger.warn("{} [STATE] cannot write its state, so a replay is judged only by its results", name, failure);
+            return Optional.empty();
+        }
+    }
+
+    private void differs(String what, boolean isSevere) {
+        String fact = "the replay of the entries " + (baseIndex + 1) + " to " + endIndex + " gives " + what + " than the last run";
+        if (isSevere && heldUntil > 0) {
             throw new IllegalStateException(
                     fact + ": a rule has changed without a test of entry.version(), or apply is not deterministic."
                             + " The data is intact, and the previous release still starts. " + Program.OVERRIDE
@@ -208,26 +275,27 @@ public final class ProgramGuard implements ApplyObserver {
         logger.warn("{} [STATE] {}: a rule of the program has changed, or apply is not deterministic", name, fact);
         if (!program.acceptsChanges()) {
             difference = Optional.of(fact);
-            keepsLastRun = program.latest() == 0 && !isRollback;
+            phase = program.latest() == 0 && !isRollback ? Phase.KEEPING_LAST_RUN : Phase.RECORDING;
         }
     }
 
     @Override
     public void reached(long index, boolean hasRisen) {
+        isRisen = hasRisen;
         compareAt(index);
-        if (expected != null || store.isEmpty()) {
+        if (phase == Phase.REPLAYING || store.isEmpty()) {
             return;
         }
         RunRecord before = run;
-        run = current(hasRisen);
+        run = current();
         if (before == null || before.hasRisen() != hasRisen) {
             // Otherwise a crash would forget the rise, or bring back results that were overruled.
             store(hasRisen || isRollback || program.acceptsChanges());
         }
     }
 
-    private RunRecord current(boolean hasRisen) {
-        return keepsLastRun ? storedRun() : new RunRecord(owner, program.latest(), hasRisen, checksum.results());
+    private RunRecord current() {
+        return phase == Phase.KEEPING_LAST_RUN ? storedRun() : new RunRecord(owner, program.latest(), isRisen, checksum.results(), digest);
     }
 
     private synchronized RunRecord storedRun() {
@@ -237,10 +305,11 @@ public final class ProgramGuard implements ApplyObserver {
     @Override
     public void captured(long index) {
         checksum.mark(index);
-        keepsLastRun = false;
-        RunRecord before = run;
-        if (before != null) {
-            run = current(before.hasRisen());
+        if (phase == Phase.KEEPING_LAST_RUN) {
+            phase = Phase.RECORDING;
+        }
+        if (run != null) {
+            run = current();
         }
     }
 
@@ -248,8 +317,22 @@ public final class ProgramGuard implements ApplyObserver {
     public void restored(long index) {
         if (index != baseIndex) {
             checksum.restart(index);
-            expected = null;
-            keepsLastRun = false;
+            lastChange = EntryId.ZERO;
+            digest = Optional.empty();
+            phase = phase == Phase.FAILED ? phase : Phase.RECORDING;
+        }
+    }
+
+    /** Returns whether {@link #digestFinalState} may have work. Thread-safe. */
+    public boolean digestsState() {
+        return sumsResults && program.state().isPresent() && !isClosed;
+    }
+
+    /** Adds the state to what {@link #close} stores. Call it on the applier's thread, after the last command; {@code close} does not wait for it. */
+    public void digestFinalState() {
+        if (phase == Phase.RECORDING && lastChange.index() > 0 && digestsState()) {
+            digest = digest.or(this::computeDigest);
+            run = current();
         }
     }
 
@@ -257,7 +340,7 @@ public final class ProgramGuard implements ApplyObserver {
     public synchronized void close() {
         RunRecord last = run;
         if (last != null) {
-            store(last.hasRisen() || last.results().last().index() > 0);
+            store(last.hasRisen() || last.end().index() > 0);
         }
         isClosed = true;
     }

@@ -6,19 +6,26 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a member had applied when it stopped.
  *
  * @param owner the cluster id and the incarnation; a recovery changes the former, and may replace entries
  * @param latest the latest version of the program; 0 if it declares none
+ * @param state follows the same commands as the results. It comes last in the bytes, where release 1.6 ignores it
  */
-public record RunRecord(String owner, int latest, boolean hasRisen, Results results) {
+public record RunRecord(String owner, int latest, boolean hasRisen, Results results, Optional<StateDigest> state) {
     /** The {@link ResultChecksum} at the index of a snapshot, from which a replay may begin. */
     public record Mark(long index, long sum) {}
 
     /** The {@link ResultChecksum} after the {@code last} command, and at the latest snapshots. */
     public record Results(EntryId last, long sum, List<Mark> marks) {}
+
+    /** Returns the entry at which a replay is compared with this run. */
+    EntryId end() {
+        return state.map(StateDigest::last).orElse(results.last);
+    }
 
     public void writeTo(DataOutputStream out) throws IOException {
         out.writeUTF(owner);
@@ -32,6 +39,10 @@ public record RunRecord(String owner, int latest, boolean hasRisen, Results resu
             out.writeLong(mark.index);
             out.writeLong(mark.sum);
         }
+        if (state.isPresent()) {
+            out.writeByte(1);
+            state.get().writeTo(out);
+        }
     }
 
     public static RunRecord readFrom(DataInputStream in) throws IOException {
@@ -39,7 +50,8 @@ public record RunRecord(String owner, int latest, boolean hasRisen, Results resu
                 in.readUTF(),
                 in.readInt(),
                 in.readBoolean(),
-                new Results(new EntryId(in.readLong(), in.readLong()), in.readLong(), readMarks(in)));
+                new Results(new EntryId(in.readLong(), in.readLong()), in.readLong(), readMarks(in)),
+                in.read() == 1 ? Optional.of(StateDigest.readFrom(in)) : Optional.empty());
     }
 
     private static List<Mark> readMarks(DataInputStream in) throws IOException {

@@ -66,7 +66,7 @@ public record Schema(Kind kind, String name, List<Part> parts) {
         }
         for (int i = 0; i < written.parts.size(); i++) {
             Part old = written.parts.get(i);
-            int now = parts.stream().map(Part::name).toList().indexOf(old.name);
+            int now = partNames().indexOf(old.name);
             if (kind == Kind.CHOICE) {
                 if (now >= 0) {
                     parts.get(now).type.compare(old.type, old.name, found);
@@ -92,6 +92,34 @@ public record Schema(Kind kind, String name, List<Part> parts) {
         // A set would drop the duplicates of a list.
         return (kind == written.kind && (kind != Kind.BINARY || name.equals(written.name)))
                 || (kind == Kind.LIST && written.kind == Kind.SET);
+    }
+
+    /**
+     * Returns whether a value of the other schema keeps its canonical bytes in this one. A set that becomes a list is no longer sorted, and
+     * two types of text may differ in their empty value. New last components have no bytes while they are empty.
+     */
+    boolean keepsBytesOf(Schema written) {
+        if (kind != written.kind || ((kind == Kind.TEXT || kind == Kind.BINARY) && !name.equals(written.name))) {
+            return false;
+        }
+        for (int i = 0; i < written.parts.size(); i++) {
+            Part old = written.parts.get(i);
+            int now = kind == Kind.CHOICE ? partNames().indexOf(old.name) : i;
+            if (now >= 0 && now < parts.size() && !parts.get(now).type.keepsBytesOf(old.type)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    List<String> partNames() {
+        return parts.stream().map(Part::name).toList();
+    }
+
+    /** Returns the type of a part; {@link #NONE} if there is no such part. */
+    Schema typeOf(String part) {
+        int position = partNames().indexOf(part);
+        return position < 0 ? NONE : parts.get(position).type;
     }
 
     private boolean isText() {

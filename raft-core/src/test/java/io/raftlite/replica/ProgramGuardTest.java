@@ -1,6 +1,7 @@
 package io.raftlite.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.Configuration;
 import io.raftlite.Entry;
@@ -17,6 +18,8 @@ import io.raftlite.version.RunRecord;
 import io.raftlite.version.Schema;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,44 @@ class ProgramGuardTest {
                 .containsExactly(9L);
     }
 
+    @Test
+    void state_is_compared_after_a_new_component_but_not_after_a_set_has_become_a_list() throws IOException {
+        ProgramGuard first = replayed(1, "ab", Schema.Kind.SET);
+        first.digestFinalState();
+        first.close();
+
+        assertThatThrownBy(() -> replayed(2, "ba", Schema.Kind.SET, Schema.Kind.MAP)).hasMessageContaining("another state");
+        assertThat(replayed(2, "ab", Schema.Kind.SET, Schema.Kind.MAP).difference()).isEmpty();
+        assertThat(replayed(2, "ba", Schema.Kind.LIST).difference()).isEmpty();
+    }
+
+    @Test
+    void state_with_half_of_a_command_gets_no_digest() throws IOException {
+        ProgramGuard guard = replayed(1, "half");
+
+        guard.failed();
+        guard.digestFinalState();
+        guard.close();
+
+        assertThat(records.run.orElseThrow().state()).isEmpty();
+    }
+
+    /** Returns the guard of a typed program that has applied the only command. */
+    private ProgramGuard replayed(int latest, String state, Schema.Kind... components) throws IOException {
+        List<Schema.Part> parts = new ArrayList<>();
+        for (Schema.Kind kind : components) {
+            parts.add(new Schema.Part("part" + parts.size(), Schema.of(kind, "")));
+        }
+        Schema.Part type = new Schema.Part("the state", new Schema(Schema.Kind.RECORD, "State", parts));
+        Schema schema = new Schema(Schema.Kind.CHOICE, "", List.of(type));
+        Program program = new Program(schema, 1, latest, false, Optional.of(out -> out.write(state.getBytes(StandardCharsets.UTF_8))));
+        ProgramGuard.Start start = ProgramGuard.Start.read(program, Optional.of(records), 1);
+        ProgramGuard guard = new ProgramGuard(start, RaftConfig.builder(SELF, "c").build(), log(1), false);
+        guard.applied(log(1).tail().get(0), EMPTY, EMPTY);
+        guard.reached(1, false);
+        return guard;
+    }
+
     private void run(RecoveredState log) throws IOException {
         ProgramGuard guard = start("c", log, 1);
         guard.applied(log(1).tail().get(0), EMPTY, EMPTY);
@@ -127,7 +168,7 @@ class ProgramGuardTest {
 
     private ProgramGuard start(String cluster, RecoveredState log, long firstIndex, int latest) throws IOException {
         ProgramGuard.Start start =
-                ProgramGuard.Start.read(new Program(Schema.NONE, 1, latest, false), Optional.of(records), firstIndex);
+                ProgramGuard.Start.read(new Program(Schema.NONE, 1, latest, false, Optional.empty()), Optional.of(records), firstIndex);
         return new ProgramGuard(
                 start, RaftConfig.builder(SELF, cluster).incarnation(7).build(), log, false);
     }

@@ -357,7 +357,8 @@ public record NodeConfig(
 
         /**
          * Sets whether the member starts although this release of the program reads its data otherwise than the last one: with moved or retyped
-         * components, another existing version, or other results in the replay. Set it for one start, because it turns those guards off.
+         * components, another existing version, or another state or other results in the replay. Set it for one start, because it turns
+         * those guards off. {@code -Draftlite.acceptChangedProgram=true} does the same for all members in the JVM.
          */
         public Builder acceptChangedProgram(boolean accepts) {
             this.acceptsChangedProgram = accepts;

@@ -293,7 +293,8 @@ class ChangedProgramTest {
         asked.complete(null);
 
         for (CompletableFuture<?> refused : List.of(snapshot, read, changed.stopped())) {
-            assertThatThrownBy(() -> refused.get(1, MINUTES)).hasMessageContaining("gives other results");
+            assertThatThrownBy(() -> refused.get(1, MINUTES))
+                    .hasMessageContaining("gives other results and another state");
         }
     }
 

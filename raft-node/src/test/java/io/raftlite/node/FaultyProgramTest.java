@@ -1,12 +1,19 @@
 package io.raftlite.node;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftlite.ports.FreePorts;
+import io.raftlite.protocol.StatusResponse;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +68,84 @@ class FaultyProgramTest {
     private void order(Shop shop) throws Exception {
         try (RaftNode node = RaftNode.start(config().build(), shop)) {
             node.submit(shop, new Shop.Order(1)).get(1, MINUTES);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, order, gives another state", "1, bill, gives other results and another state"})
+    void changed_price_halts_with_a_higher_version_or_other_results(int latest, String label, String reason) throws Exception {
+        order(new Shop(1, pieces -> 80));
+
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(latest, pieces -> 95, label)))
+                .hasMessageContaining(reason);
+        assertThatThrownBy(() -> statusOf(new Shop(latest, pieces -> 95, label))).hasMessageContaining(reason);
+        assertThat(statusOf(new Shop(1, pieces -> 80))).doesNotContain("replay-differs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 95, order", "1, 2, 80, bill", "2, 1, 95, bill", "0, 0, 95, order"})
+    void every_other_difference_only_warns(int before, int latest, int price, String label) throws Exception {
+        order(new Shop(before, pieces -> 80));
+
+        assertThat(statusOf(new Shop(latest, pieces -> price, label))).contains("replay-differs");
+    }
+
+    @Test
+    void results_decide_if_the_state_cannot_be_written() throws Exception {
+        order(new Shop(1, pieces -> 80) {
+            @Override
+            protected List<Integer> state() {
+                throw new UnsupportedOperationException();
+            }
+        });
+
+        RaftNode.check(config().build(), new Shop(2, pieces -> 95));
+        assertThatThrownBy(() -> RaftNode.check(config().build(), new Shop(1, pieces -> 80, "bill")))
+                .hasMessageContaining("gives other results");
+    }
+
+    @Test
+    @Tag("long")
+    void shutdown_ends_although_the_digest_hangs() throws Exception {
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+
+        order(new Shop(1, pieces -> 80) {
+            @Override
+            protected List<Integer> state() {
+                if (!super.state().isEmpty()) {
+                    entered.complete(null);
+                    released.join();
+                }
+                return super.state();
+            }
+        });
+
+        released.complete(null);
+        assertThat(entered).isDone();
+    }
+
+    @Test
+    @Tag("jvm")
+    void operator_accepts_a_change_without_a_build() throws Exception {
+        order(new Shop(1, pieces -> 80));
+
+        System.setProperty("raftlite.acceptChangedProgram", "true");
+        try {
+            order(new Shop(2, pieces -> 95, "bill"));
+        } finally {
+            System.clearProperty("raftlite.acceptChangedProgram");
+        }
+
+        RaftNode.check(config().build(), new Shop(2, pieces -> 95, "bill"));
+    }
+
+    private String statusOf(Shop shop) throws Exception {
+        try (RaftNode node = RaftNode.start(config().build(), shop)) {
+            node.ready().get(1, MINUTES);
+            try (InputStream status = address.resolve(StatusResponse.PATH).toURL().openStream()) {
+                return new String(status.readAllBytes(), StandardCharsets.UTF_8);
+            }
         }
     }
 }

@@ -1,0 +1,56 @@
+package io.raftlite.version;
+
+import io.raftlite.EntryId;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.CRC32C;
+
+/**
+ * A checksum of the state of a typed machine.
+ *
+ * @param last the last command or rise that is part of the state
+ * @param type the schema of the state; after a crash, the {@link ProgramRecord} may be of a later release
+ * @param sum the size of the canonical bytes in the upper half, and their CRC in the lower one
+ */
+public record StateDigest(EntryId last, Schema type, long sum) {
+    /** Writes the canonical bytes of the present state, on the applier's thread. */
+    public interface Source {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    static StateDigest of(EntryId last, Schema type, Source state) throws IOException {
+        ChecksumStream out = new ChecksumStream();
+        state.writeTo(out);
+        return new StateDigest(last, type, (out.sizeBytes << Integer.SIZE) | out.crc.getValue());
+    }
+
+    void writeTo(DataOutputStream out) throws IOException {
+        out.writeLong(last.index());
+        out.writeLong(last.term());
+        type.writeTo(out);
+        out.writeLong(sum);
+    }
+
+    static StateDigest readFrom(DataInputStream in) throws IOException {
+        return new StateDigest(new EntryId(in.readLong(), in.readLong()), Schema.readFrom(in), in.readLong());
+    }
+
+    private static final class ChecksumStream extends OutputStream {
+        private final CRC32C crc = new CRC32C();
+        private long sizeBytes;
+
+        @Override
+        public void write(int value) {
+            crc.update(value);
+            sizeBytes++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            crc.update(bytes, offset, length);
+            sizeBytes += length;
+        }
+    }
+}
